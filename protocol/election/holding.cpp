@@ -113,10 +113,11 @@ void Holding::hear(const SessionEvent& event) {
     }
 }
 
-// A service that is stopped cleanly says so, or resigns without an end of its work to report.
+// A service that is stopped cleanly says so, or resigns without an end of its work to report. A process that has only
+// given up its wait has stopped nothing.
 void Holding::note_resignation(const Session& session, const SessionResign& resign) {
     if (resign.was_stopped()) sessions_.note_stop();
-    const bool is_clean = resign.was_stopped() || (!resign.exit_status && !resign.late);
+    const bool is_clean = resign.was_stopped() || (!resign.exit_status && !resign.late && !resign.is_unused);
     if (session.is_service && is_clean) service_.note_stop();
 }
 

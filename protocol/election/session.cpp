@@ -84,6 +84,7 @@ Holder& Sessions::grant(Token token, Time valid_until, Time now) {
         holder_ = Holder{.session = *first};
         queue_.erase(first);
     }
+    holder_->session.wait_cause = WaitCause::none;
     was_stopped_ = false;
     was_lock_ = holder_->session.is_lock;
     note_kill({});
@@ -120,18 +121,26 @@ std::vector<SessionId> Sessions::note_pause(bool is_paused) {
     return ignorant;
 }
 
+std::vector<const Session*> Sessions::note_wait_causes(const std::function<WaitCause(const Session&)>& cause_of) {
+    std::vector<const Session*> ignorant;
+    for (Session& session : queue_) {
+        if (session.is_job || session.knows_pause) {
+            session.wait_cause = WaitCause::none;
+        } else if (const WaitCause cause = cause_of(session); std::exchange(session.wait_cause, cause) != cause) {
+            ignorant.push_back(&session);
+        }
+    }
+    return ignorant;
+}
+
 bool Sessions::has_waiting_service_without_shards() const {
     return std::ranges::any_of(queue_,
                                [](const Session& session) { return session.is_service && session.shards == 0; });
 }
 
 const Session* Sessions::failing() const {
-    const auto has_failed = [](const Session& session) {
-        const Condition& check = session.condition;
-        return check.health == Health::fails || (check.health == Health::unsure && !check.text.empty());
-    };
-    if (holder_ && has_failed(holder_->session)) return &holder_->session;
-    const auto place = std::find_if(queue_.begin(), queue_.end(), has_failed);
+    if (holder_ && has_failed(holder_->session.condition)) return &holder_->session;
+    const auto place = std::ranges::find_if(queue_, has_failed, &Session::condition);
     return place == queue_.end() ? nullptr : &*place;
 }
 

@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -19,6 +20,23 @@ namespace bellwether::protocol {
 // Why a session may not join an election of hosts.
 inline constexpr const char* hosts_stand_text =
     "this election chooses a host, not a process: choose another one, or declare it with candidate = \"session\"";
+
+// What is wrong while a session waits, apart from a pause.
+enum class WaitCause : std::uint8_t {
+    none,
+    other_mesh,
+    no_majority,
+    drained,
+    host_unfit,
+    cannot_win,
+    check_fails,
+    other_count,
+};
+
+// A check that has not run yet is unsure too, but has no text.
+[[nodiscard]] inline bool has_failed(const Condition& check) {
+    return check.health == Health::fails || (check.health == Health::unsure && !check.text.empty());
+}
 
 struct Session {
     SessionId id{};
@@ -39,6 +57,7 @@ struct Session {
     bool knows_pause{};  // It was told that its work is paused.
     bool is_of_package{};
     bool is_lock{};  // Its work ends by itself, as a scheduled job does.
+    WaitCause wait_cause{};  // As it was told.
 };
 
 // Why a session that may still act stands no more.
@@ -91,6 +110,9 @@ public:
 
     // Returns those that wait, and for which this is news. A call of a scheduled job ends in a pause instead.
     [[nodiscard]] std::vector<SessionId> note_pause(bool is_paused);
+    // Likewise for the other causes. A pause goes before them.
+    [[nodiscard]] std::vector<const Session*> note_wait_causes(
+        const std::function<WaitCause(const Session&)>& cause_of);
 
     [[nodiscard]] bool has_waiting_service_without_shards() const;
 

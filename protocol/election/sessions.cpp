@@ -12,7 +12,9 @@ Holding Election::holding() { return {context(), settings_, std::get_if<Leader>(
 void Election::join(SessionId id, const SessionJoin& wish) {
     last_event_ = host_.now;
     if (!has_listeners_) leader_view_.repeat();  // The session may want to know the leader.
-    if (wish.is_lock && host_.is_voter && voter_.is_free()) hear_last_heartbeats();
+    // A service or a scheduled job starts on all hosts at once, and the next heartbeats may show a better host.
+    const bool may_be_lock = !wish.is_service && !wish.once && wish.shards == 0;
+    if (may_be_lock && host_.is_voter && voter_.is_free()) hear_last_heartbeats();
     holding().join(id, wish, known_leader().node != nobody);
 }
 
@@ -61,7 +63,9 @@ bool Election::has_work() const {
         return false;
     // 25.8. The next process of this host would probably fail, too.
     const bool has_failed_again = sessions_.repeated_failure() == std::get<Leader>(role_).token();
-    if (has_failed_again && sessions_.holder() == nullptr && relief() != nobody) return false;
+    // 11.16. A process whose own check does not pass is a last resort, also on the host that leads already.
+    const bool is_last_choice = has_failed_again || first->condition.health != Health::passes;
+    if (is_last_choice && sessions_.holder() == nullptr && relief() != nobody) return false;
     if (sessions_.holder() != nullptr) return true;
     if (first->is_job) return !is_drained() && condition().health == Health::passes && preemptor() == nobody;
     // 19.17. A drain or a removal has waited for the last holder of a lock, and must not find the next one in its way.

@@ -108,7 +108,7 @@ enum class Failure : std::uint8_t {
 struct Resign {
     bool late{};  // Its work was killed, because the lease was not extended in time.
     std::optional<std::uint8_t> exit_status{};  // Of its job, if that has ended by itself.
-    bool is_unused{};  // As in Revoked.
+    bool is_unused{};  // It has begun nothing with its token, or knows of none. So no run has failed or succeeded.
     Failure failure{};
     Duration killed_after{};  // As in Revoked.
     Overrun overrun{};  // Likewise.
@@ -184,7 +184,7 @@ struct Refused {
     friend bool operator==(const Refused&, const Refused&) = default;
 };
 
-// Why the job of a session with `once` has not started yet.
+// Why the job of a session with `once` has not started yet, or what is wrong while another session waits.
 struct Pending {
     std::string reason{};
     std::string text{};

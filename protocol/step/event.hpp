@@ -140,7 +140,7 @@ struct SessionRevoked {  // It acts with this token no more.
 struct SessionResign {
     bool late{};  // For the history: its work was killed, because the lease was not extended in time.
     std::optional<std::uint8_t> exit_status{};  // Of its job, as a shell has it.
-    bool is_unused{};  // It has not started its scheduled job.
+    bool is_unused{};  // It has begun nothing with its token. The slot of a scheduled job is free again.
     session::Failure failure{};
     Duration killed_after{};  // As in SessionRevoked.
     Overrun overrun{};  // Likewise.

@@ -44,6 +44,9 @@ std::optional<WorkEnd> OwnWork::hear(Time now, const SessionEvent& event, bool i
     works_.at(seat.work).is_required = is_required;
     const auto* alive = std::get_if<SessionAlive>(&event.news);
     const auto* lost = std::get_if<SessionLost>(&event.news);
+    // A token that no work has used shows nothing about that work, like a run that the daemon has cut short.
+    const auto* resign = std::get_if<SessionResign>(&event.news);
+    if (resign != nullptr && resign->is_unused) seat.run.spared_until = never;
     if (lost != nullptr && lost->why == SessionLost::Why::closed) end = hear_hang_up(now, seat);
     if (alive != nullptr && end && alive->is_unasked) end = hear_unasked_stop(now, seat, *end);
     if (alive != nullptr && seat.run.is_open) {

@@ -1,0 +1,57 @@
+#include "protocol/election/wait_cause.hpp"
+
+#include <string>
+
+#include "protocol/base/shards.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// Voters that start together cannot vote until their quarantine is over, and nothing is wrong with that.
+bool lacks_majority(const Host& host) {
+    return !host.quorum_linked() && !(host.recovery.in_quarantine() && host.quorum_linked_soon());
+}
+
+WaitCause wait_cause_of_host(const Host& host, bool is_drained) {
+    if (host.stands_aside()) return WaitCause::other_mesh;
+    if (lacks_majority(host)) return WaitCause::no_majority;
+    if (is_drained) return WaitCause::drained;
+    if (has_failed(host.condition)) return WaitCause::host_unfit;
+    return host.cannot_win() ? WaitCause::cannot_win : WaitCause::none;
+}
+
+// All shards of a set get the same words, so that their process can log them once.
+session::Pending pending_for(const ElectionName& election, const Host& host, const Session& session) {
+    const auto shard = split_shard_name(election, session.shards);
+    const std::string work = shard ? std::string{shard->set} : election.str();
+    switch (session.wait_cause) {
+        case WaitCause::other_mesh: return {"other_mesh", "this host stands aside for another mesh of the same name"};
+        case WaitCause::no_majority: return {"no_majority", "this host reaches no majority of the voters"};
+        case WaitCause::cannot_win:
+            return {"no_majority", "the disk of this host does not write, or no majority answers at the vote ports"};
+        case WaitCause::drained: return {"drained", "this host is drained"};
+        case WaitCause::host_unfit: return {"check_fails", "the health check of this host " + words(host.condition)};
+        case WaitCause::check_fails: return {"check_fails", "the check " + words(session.condition)};
+        case WaitCause::other_count: return {"other_count", work + " is led with another count of shards"};
+        case WaitCause::none: break;
+    }
+    return {"not_leading", "nothing keeps this host from leading " + work + " any more"};
+}
+
+}  // namespace
+
+void tell_wait_causes(const Context& context, Sessions& sessions, bool is_drained) {
+    Host& host = context.host;
+    const WaitCause of_host = wait_cause_of_host(host, is_drained);
+    const auto cause_of = [&](const Session& session) {
+        if (of_host != WaitCause::none) return of_host;
+        if (has_failed(session.condition)) return WaitCause::check_fails;
+        const bool has_rival = host.shard_counts.rival_of(context.election, session.shards, host.now).has_value();
+        return has_rival ? WaitCause::other_count : WaitCause::none;
+    };
+    for (const Session* session : sessions.note_wait_causes(cause_of))
+        host.actions.emplace_back(TellSession{session->id, pending_for(context.election, host, *session)});
+}
+
+}  // namespace bellwether::protocol
