@@ -129,10 +129,12 @@ std::vector<ElectionStatus> status_of_some(const auto& elections, const std::set
     return some;
 }
 
+// The readiness for such a set does not depend on its shards, unless a standby has to pass its check.
 bool is_shard_of_tried_set(const Election& election, const std::vector<WorkStatus>& works) {
     const auto shard = election.has_session_for_shard() ? split_shard_name(election.name()) : std::nullopt;
     return shard && std::ranges::any_of(works, [&](const WorkStatus& work) {
-               return (work.runs > 0 || work.standing != Standing::untried) && work.name.view() == shard->set;
+               const bool may_take_over = work.standing != Standing::untried && election.eligible() == Eligible::yes;
+               return (work.runs > 0 || may_take_over) && work.name.view() == shard->set;
            });
 }
 

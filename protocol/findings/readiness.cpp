@@ -91,6 +91,17 @@ bool is_held_off(const Status& status, const ElectionStatus& election) {
     return election.is_paused || election.waits_for_count || stands_by;
 }
 
+// A check that has not run yet has not failed, so it shows only in the condition of the process that would lead.
+std::string why_own_check_bars(const Status& status, const WorkStatus& work) {
+    for (const ElectionStatus* seat : seats_of(status, work)) {
+        const bool is_own = seat->condition.health > status.condition.health;
+        const Condition& check = is_own ? seat->condition : seat->job_condition;
+        if (check.health != Health::passes && !seat->is_paused)
+            return work.name.str() + " could not take over here: its check " + words(check);
+    }
+    return "";
+}
+
 // Of work that is untried here, and does not run here now.
 std::string why_trial_is_to_come(const Status& status, const WorkStatus& work) {
     const std::vector<const ElectionStatus*> seats = seats_of(status, work);
@@ -119,6 +130,7 @@ std::string why_not_ready_for(const Status& status, const ElectionName& name) {
         const bool is_called = called != nullptr && called->sessions > 0 && called->set.empty();
         return is_called ? "" : "this host has no process for " + name.str();
     }
+    if (std::string why = work->runs == 0 ? why_own_check_bars(status, *work) : ""; !why.empty()) return why;
     if (work->standing == Standing::works) return "";
     if (work->awaits_sign) return name.str() + " has started here, and has given no sign of life yet";
     if (work->runs > 0) return name.str() + " has not run here for " + text(work->lasts_after) + " yet";

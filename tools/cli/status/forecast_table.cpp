@@ -79,6 +79,26 @@ Row common_row(const protocol::Status& status, const std::vector<const protocol:
     return {"any of " + protocol::amount(deaths.size(), "worker"), "workers take over " + protocol::joined(parts)};
 }
 
+// The heartbeats do not say whether a check has ever passed, so the table cannot count on such a host.
+std::string last_resorts(const protocol::Status& status) {
+    std::vector<protocol::ElectionName> names;
+    for (const protocol::ElectionStatus& election : status.elections) {
+        const auto fails_there = [&](const protocol::PeerStatus& peer) {
+            return status.hears(peer) && std::ranges::count(peer.failing_jobs, election.name) > 0;
+        };
+        const auto fails_on_workers = [&](const protocol::WorkerObstacle& obstacle) {
+            return obstacle.fault == protocol::WorkerFault::check_fails && obstacle.work == work_of(election);
+        };
+        const bool fails = election.job_condition.health != protocol::Health::passes ||
+                           std::ranges::any_of(status.peers, fails_there) ||
+                           std::ranges::any_of(status.workers.obstacles, fails_on_workers);
+        if (fails && !election.is_paused && !status.is_scheduled(election)) names.push_back(election.name);
+    }
+    if (names.empty()) return "";
+    return "\nIf no fit host is left, a host whose --check has passed before and fails now starts " +
+           status.label_of(names) + " as a last resort.\n";
+}
+
 }  // namespace
 
 std::string label_without_leader(const protocol::Status& status) {
@@ -107,7 +127,7 @@ std::string forecast_table(const protocol::Status& status, const protocol::MeshF
     } else {
         for (const protocol::HostDeath* death : alike) rows.push_back({death->host, consequence(status, *death)});
     }
-    return table(rows, screen);
+    return table(rows, screen) + last_resorts(status);
 }
 
 }  // namespace bellwether::cli
