@@ -138,7 +138,7 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
     const auto on_end = [this, key, count = seats.size()] {
         {
             const std::lock_guard ending{mutex_};
-            leads_.erase(key);
+            if (auto ended = leads_.extract(key)) perform(ended.mapped(), ended.mapped().seats.close());
         }
         for (Seats::Place place = 0; place < count; ++place) registry_.lose(key + place);
     };
@@ -189,7 +189,13 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
     const PeerProcess sender = process_at(request.connection);
     const std::lock_guard lock{mutex_};
     Lead* whole = stream_of(request, election.view());
-    if (whole != nullptr && (whole->seats.has_shards() || !request.query.contains("token"))) {
+    Seats::Outcome told = std::get<Seats::Outcome>(outcome);
+    const bool has_token = request.query.contains("token");
+    if (whole != nullptr && !has_token && told.is_unused) {
+        perform(*whole, whole->seats.give_up(protocol::SessionResign{.exit_status = told.status}.was_stopped()));
+        return HttpReply{.text = stopped_line({})};
+    }
+    if (whole != nullptr && !whole->seats.campaign().once && (whole->seats.has_shards() || !has_token)) {
         perform(*whole, whole->seats.stop_all());
         return HttpReply{.text = stopped_line({})};
     }
@@ -204,7 +210,6 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
         registry_.hear(lead.key + place, lead.process, Hearsay{token});
         return HttpReply{.text = hearsay_line(token)};
     }
-    Seats::Outcome told = std::get<Seats::Outcome>(outcome);
     if (const EndOfRun run = end_of_run(request, token, told); run.is_unasked && !lead.seats.campaign().once) {
         registry_.hear(lead.key + place, lead.process, run);
         told.status.reset();  // In a resignation, that status would be a clean stop.
@@ -236,6 +241,9 @@ void HttpSessions::tell(std::uint64_t caller, const session::FromNode& message) 
     const auto found = leads_.find(caller - place);
     if (found == leads_.end() || place >= found->second.seats.size()) return;
     Lead& lead = found->second;
+    // The server notices a closed connection only when it writes, and by then the process might have read the grant.
+    if (std::holds_alternative<session::Granted>(message) && lead.stream->has_hung_up())
+        return perform(lead, lead.seats.close());
     const bool has_read_all = !lead.seats.has_shards() && lead.stream->is_read();  // No system call for each shard.
     perform(lead, lead.seats.hear(clock_now(), place, message, has_read_all));
     if (lead.seats.wants_flush()) unflushed_.insert(lead.key);
@@ -282,7 +290,7 @@ std::variant<HttpSessions::Holder, HttpReply> HttpSessions::proven_holder_of(con
 
 HttpSessions::Lead* HttpSessions::stream_of(const HttpRequest& request, std::string_view name) {
     for (auto& [key, lead] : leads_) {
-        if (lead.seats.campaign().once || lead.seats.campaign().election.view() != name) continue;
+        if (lead.seats.campaign().election.view() != name) continue;
         if (is_same_secret(parameter_of(request, "secret"), lead.secret)) return &lead;
     }
     return nullptr;

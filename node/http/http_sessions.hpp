@@ -76,7 +76,7 @@ private:
     // The same, or a refusal unless the request comes from that session's process or has its secret.
     [[nodiscard]] std::variant<Holder, HttpReply> proven_holder_of(const HttpRequest& request,
                                                                    const protocol::ElectionName& election);
-    // The stream of this set or service whose secret is in the request, or null.
+    // The stream for this name whose secret is in the request, or null.
     [[nodiscard]] Lead* stream_of(const HttpRequest& request, std::string_view name);
     void perform(const Lead& lead, const Seats::Actions& actions) const;
 

@@ -59,6 +59,7 @@ struct LineWriter {
         if (joined.slot) line["slot"] = joined.slot->time_since_epoch().count();
         if (joined.shards != 0) line["shards"] = joined.shards;
         line["reports"] = true;
+        line["unused"] = true;
         return line;
     }
     ordered_json operator()(const session::Pending& pending) const {

@@ -79,6 +79,22 @@ Seats::Actions Seats::stop_all() {
     return take_actions();
 }
 
+Seats::Actions Seats::give_up(bool is_clean_stop) {
+    actions_.emplace_back(EndStream{});
+    for (Place place = 0; place < size(); ++place)
+        is_clean_stop ? withdraw(place, {.is_unused = true}) : resign_unused(place);
+    return take_actions();
+}
+
+Seats::Actions Seats::close() {
+    actions_.emplace_back(EndStream{});
+    for (Place place = 0; place < size(); ++place) {
+        if (seats_[place].token == protocol::Token{} && seats_[place].overdue == protocol::Token{})
+            resign_unused(place);
+    }
+    return take_actions();
+}
+
 Seats::Actions Seats::hear(Time now, Place place, const session::FromNode& message, bool has_read_all) {
     Seat& seat = seats_.at(place);
     if (seat.state != State::stands) return {};  // The message was under way when the session resigned.
@@ -86,10 +102,11 @@ Seats::Actions Seats::hear(Time now, Place place, const session::FromNode& messa
         actions_.emplace_back(Prove{place, challenge->nonce});
     } else if (std::holds_alternative<session::Joined>(message)) {
         if (++joins_ == 1) pass_on(now, place, message);
-    } else if (std::holds_alternative<session::Pending>(message)) {
-        pass_on(now, place, message);
+    } else if (const auto* pending = std::get_if<session::Pending>(&message)) {
+        if (std::exchange(cause_, pending->text) != pending->text) pass_on(now, place, message);
     } else if (const auto* granted = std::get_if<session::Granted>(&message)) {
         seat = {.token = granted->token, .overdue = seat.is_revoked ? seat.token : protocol::Token{}};
+        cause_.clear();
         pass_on(now, place, message);
     } else if (const auto* extended = std::get_if<session::Extended>(&message)) {
         if (has_shards()) {
@@ -155,8 +172,16 @@ void Seats::resign(Time now, Place place, const Outcome& outcome) {
 void Seats::withdraw(Place place, const Outcome& outcome) {
     if (seats_[place].state == State::left) return;
     if (seats_[place].state == State::rests) join_without_leading(place, false);
-    say(place, session::Resign{
-                   .exit_status = status_of_sigterm, .killed_after = outcome.killed_after, .overrun = outcome.overrun});
+    say(place, session::Resign{.exit_status = status_of_sigterm,
+                               .is_unused = outcome.is_unused,
+                               .killed_after = outcome.killed_after,
+                               .overrun = outcome.overrun});
+    seats_[place] = {.state = State::left};
+}
+
+void Seats::resign_unused(Place place) {
+    const State state = seats_[place].state;
+    if (state == State::stands || state == State::hangs) say(place, session::Resign{.is_unused = true});
     seats_[place] = {.state = State::left};
 }
 

@@ -51,7 +51,7 @@ public:
     // What a process reports when it acts with a token no more.
     struct Outcome {
         std::optional<std::uint8_t> status{};  // The work has ended by itself.
-        bool is_unused{};  // The scheduled job has not started.
+        bool is_unused{};  // The work has not begun.
         bool is_stuck{};
         bool is_busy{};  // Earlier work of the shard still runs.
         protocol::Duration killed_after{};  // As in session::Revoked.
@@ -75,6 +75,12 @@ public:
     [[nodiscard]] Actions stand_again(protocol::Time now, Place place);  // Earlier work has ended.
     [[nodiscard]] Actions leave();  // It begins to shut down.
     [[nodiscard]] Actions stop_all();  // It ends, and all its work has stopped.
+    // It waits no longer, and has begun nothing with any token, whether it has read the grant or not.
+    [[nodiscard]] Actions give_up(bool is_clean_stop);
+
+    // The connection is closed. A seat whose process was never sent its token gives that back, also if the grant is
+    // still on its way here. The other seats keep theirs, because the process may act until its last deadline.
+    [[nodiscard]] Actions close();
 
     // `has_read_all`: the process has read every line so far, which shows that it is alive.
 
@@ -91,7 +97,7 @@ private:
         stands,  // It is a candidate, or leads.
         rests,  // It has no session until `returns_at`.
         hangs,  // Its earlier work still runs. It has a session that never leads, for the status.
-        left,  // For good, by a clean stop.
+        left,  // For good.
     };
 
     struct Seat {
@@ -105,6 +111,7 @@ private:
     void stand(Place place);
     void resign(protocol::Time now, Place place, const Outcome& outcome);
     void withdraw(Place place, const Outcome& outcome);
+    void resign_unused(Place place);
     void join_without_leading(Place place, bool stands_back);
     void refuse(protocol::Time now, Place place, const protocol::session::Refused& refusal);
     void gather(protocol::Time now, Place place, const protocol::session::Extended& extended);
@@ -122,6 +129,7 @@ private:
     bool is_leaving_ = false;  // The process keeps the shards that it has, and stands for no other.
     protocol::Time wrote_at_{};
     protocol::Time reported_alive_at_{};
+    std::string cause_;  // The text of the last `pending`. All shards of a set get the same one.
     WriteExtension unwritten_;
     Actions actions_;  // Of the present event.
 };

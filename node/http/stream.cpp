@@ -5,6 +5,7 @@
 
 #include <linux/sockios.h>
 #include <microhttpd.h>
+#include <poll.h>
 #include <sys/ioctl.h>
 #include <sys/socket.h>
 
@@ -33,6 +34,12 @@ bool HttpStream::is_read() const {
     const std::lock_guard lock{mutex_};
     int unread = 0;
     return unread_.empty() && connection_ != nullptr && ::ioctl(descriptor_, SIOCOUTQ, &unread) == 0 && unread == 0;
+}
+
+bool HttpStream::has_hung_up() const {
+    const std::lock_guard lock{mutex_};
+    pollfd item{.fd = descriptor_, .events = 0, .revents = 0};
+    return connection_ != nullptr && ::poll(&item, 1, 0) == 1 && (item.revents & POLLHUP) != 0;
 }
 
 void HttpStream::wake() {

@@ -32,6 +32,8 @@ public:
     void end();
     // Whether the client has read everything that was written. Only known on a Unix socket.
     [[nodiscard]] bool is_read() const;
+    // Whether the client has closed its Unix socket. One that has shut only its sending side still reads.
+    [[nodiscard]] bool has_hung_up() const;
 
 private:
     friend class HttpServer;

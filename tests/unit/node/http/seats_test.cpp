@@ -95,6 +95,8 @@ struct Stream {
     std::string stand_again(Seats::Place place) { return said(seats.stand_again(now, place)); }
     std::string leave() { return said(seats.leave()); }
     std::string stop_all() { return said(seats.stop_all()); }
+    std::string give_up(bool is_clean_stop) { return said(seats.give_up(is_clean_stop)); }
+    std::string close() { return said(seats.close()); }
     std::string flush() { return said(seats.flush(now, reads)); }
     std::string after(protocol::Duration time) { return said(seats.tick(now += time, reads)); }
 
@@ -130,7 +132,7 @@ TEST(AStreamWithoutShards, HasASeatInItsOwnElectionOnly) {
 TEST(AStreamWithoutShards, PassesOnWhatTheProcessMustKnow) {
     Stream stream{no_shards};
     EXPECT_EQ(stream.hear(0, session::Joined{}), "line joined");
-    EXPECT_EQ(stream.hear(0, session::Pending{}), "line pending");
+    EXPECT_EQ(stream.hear(0, session::Pending{"drained", "this host is drained"}), "line pending");
     EXPECT_EQ(stream.grant(0), "line granted");
     EXPECT_EQ(stream.revoke(0), "line revoke");
     EXPECT_EQ(stream.hear(0, session::HeldProcess{}), "");
@@ -246,6 +248,48 @@ TEST(AStreamOfShards, ReportsACleanStopOfEachSeatWhenItsProcessEnds) {
               "3 joins with priority 0 without pid, 3 resigns with 143");
     EXPECT_EQ(stream.seats.token_at(1), Token{});
     EXPECT_EQ(stream.after(1h), "line alive");
+}
+
+TEST(AStreamOfShards, SaysEachCauseOfItsWaitOnce) {
+    Stream stream{2};
+    const session::Pending drained{"drained", "this host is drained"};
+    EXPECT_EQ(stream.hear(0, drained), "line pending of 0");
+    EXPECT_EQ(stream.hear(1, drained), "");
+    stream.grant(0);
+    EXPECT_EQ(stream.hear(1, drained), "line pending of 1");
+}
+
+TEST(AStreamThatIsClosed, GivesBackOnlyTheTokensThatItsProcessWasNeverSent) {
+    Stream stream{4};
+    stream.grant(1);
+    stream.grant(2);
+    stream.revoke(2);
+    stream.rest(3);
+    EXPECT_EQ(stream.close(), "end, 0 resigns unused");
+    EXPECT_EQ(stream.grant(0), "");
+    EXPECT_EQ(stream.close(), "end");
+}
+
+TEST(AStreamThatIsClosed, KeepsATokenWhoseRevokeWasNeverAnswered) {
+    Stream stream{1};
+    stream.grant(0, 7);
+    stream.revoke(0);
+    stream.grant(0, 8);
+    stream.revoke(0);
+    stream.stop(0);
+    EXPECT_EQ(stream.close(), "end");
+}
+
+TEST(AProcessThatGivesUp, FreesTheTokenThatItWasSentAndIsNoCleanStop) {
+    Stream stream{2};
+    stream.grant(0);
+    stream.rest(1);
+    EXPECT_EQ(stream.give_up(false), "end, 0 resigns unused");
+    EXPECT_EQ(stream.close(), "end");
+}
+
+TEST(AProcessThatGivesUp, IsACleanStopIfItSaysSo) {
+    EXPECT_EQ(Stream{no_shards}.give_up(true), "end, 0 resigns with 143 unused");
 }
 
 TEST(AnyStream, GetsALineAfterASecondWithoutOne) {
