@@ -3,8 +3,10 @@
 #include <chrono>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <variant>
+#include <vector>
 
 #include "node/config/config_error.hpp"
 #include "node/config/strict_values.hpp"
@@ -12,6 +14,7 @@
 #include "protocol/base/types.hpp"
 #include "protocol/jobs/pauses.hpp"
 #include "protocol/status/workers.hpp"
+#include "protocol/step/setup.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/history/history_events.hpp"
 #include "tools/cli/history/history_reply.hpp"
@@ -79,6 +82,32 @@ bool names_a_set(const Source& source, const protocol::ElectionName& name) {
     return reply != nullptr && reply->status.set_named(name) != nullptr;
 }
 
+bool is_fault(const Json& change) {
+    return !change.value("planned", true) || was_work_killed(change) || change.contains("process_died");
+}
+
+void show_earlier_fault(const Json& fault) {
+    (void)print_shown("\nThe last fault before that:\n" + explanation(fault, Screen::of_output()));
+}
+
+bool is_plain_end(const Json& change) { return text_of(change, "cause") == "session_ended" && !is_fault(change); }
+
+// A caller may get the token after a crash only to give it up at once. The crash is then what a person asks about.
+std::optional<Json> fault_before_brief_holders(const Source& source, const protocol::ElectionName& election) {
+    const std::vector<Json> changes = ask_history(source, election).changes;
+    for (std::size_t i = changes.size(); i > 1 && is_plain_end(changes[i - 1]); --i) {
+        const Json& end = changes[i - 1];
+        const Json& beginning = changes[i - 2];
+        // A change with a leader is dated when that leader began.
+        const std::uint64_t gap_ms = text_of(end, "leader").empty() ? 0 : number_of(end, "gap_us") / 1000;
+        const std::chrono::milliseconds held{
+            static_cast<std::int64_t>(number_of(end, "unix_ms") - gap_ms - number_of(beginning, "unix_ms"))};
+        if (held >= protocol::usual_trial) break;
+        if (is_fault(beginning)) return beginning;
+    }
+    return std::nullopt;
+}
+
 // The last event of the set. The return of its shards may have followed the fault that a person asks about.
 void explain_set(const std::vector<Json>& changes, const WhyOptions& options) {
     if (options.term != 0) {
@@ -87,14 +116,9 @@ void explain_set(const std::vector<Json>& changes, const WhyOptions& options) {
     }
     if (options.json) return (void)print_line(json_line(changes.back()));
     const std::vector<Json> events = as_events(changes);
-    const auto fault = std::find_if(events.rbegin(), events.rend(), [](const Json& event) {
-        return !event.value("planned", true) || was_work_killed(event) || event.contains("process_died");
-    });
-    std::string text = explanation(events.back(), Screen::of_output());
-    if (fault != events.rend() && fault != events.rbegin()) {
-        text += "\nThe last fault before that:\n" + explanation(*fault, Screen::of_output());
-    }
-    (void)print_shown(text);
+    const auto fault = std::find_if(events.rbegin(), events.rend(), is_fault);
+    (void)print_shown(explanation(events.back(), Screen::of_output()));
+    if (fault != events.rend() && fault != events.rbegin()) show_earlier_fault(*fault);
 }
 
 // Of a scheduled job: the run of that term, or the last one. Returns whether there is one.
@@ -148,6 +172,9 @@ int explain(const Source& source, const WhyOptions& options) {
         const std::string obstacle =
             text_of(*change, "leader").empty() ? why_none_follows(source, options.election) : "";
         if (!obstacle.empty()) (void)print_line(node::printable(obstacle));
+        if (options.term == 0 && is_plain_end(*change)) {
+            if (const auto fault = fault_before_brief_holders(source, options.election)) show_earlier_fault(*fault);
+        }
     }
     if (const std::string silence = about_silence(reply); !silence.empty()) run::say(silence);
     return exit_done;
