@@ -44,11 +44,12 @@ struct Lost {
     friend bool operator==(const Lost&, const Lost&) = default;
 };
 
-// The session does not stand at present, or its scheduled job cannot start yet; `text` says why. It tries again by
+// The session does not stand at present, or something keeps it from leading; `text` says why. It tries again by
 // itself. A token that it holds is valid until its deadline.
 struct Waiting {
     std::string text{};
     std::string reason{};  // The daemon's word for it, if it has refused the session for the present.
+    std::string cause{};  // The daemon's word, if the session stands: a reason of `pending` in docs/sessions.md.
     friend bool operator==(const Waiting& a, const Waiting& b) { return a.text == b.text; }
 };
 
@@ -161,7 +162,9 @@ private:
     std::optional<SessionEvent> on(const Revoke& revoke);
     std::optional<SessionEvent> on(const Refused& refused);  // One that is not final.
     std::optional<SessionEvent> on(const protocol::Announcement& announcement) { return announcement; }
-    std::optional<SessionEvent> on(const protocol::session::Pending& pending) { return Waiting{pending.text}; }
+    std::optional<SessionEvent> on(const protocol::session::Pending& pending) {
+        return Waiting{.text = pending.text, .cause = pending.reason};
+    }
     std::optional<SessionEvent> on_late(const Granted& granted);
     SessionEvent end_for_good(const Refused& refused);
     std::optional<SessionEvent> refuse_the_clock();
@@ -193,6 +196,7 @@ private:
     std::optional<protocol::Incarnation> incarnation_;  // Incarnation of the connected daemon.
     std::optional<Holding> holding_;
     bool waits_for_daemon_ = true;
+    bool was_granted_{};  // next() has returned a Granted.
     bool was_late_{};  // The last grant had already expired when it arrived.
     std::string said_;  // Text of the last Waiting, which is not repeated.
     Joined joined_{};  // The last one.

@@ -23,7 +23,7 @@ constexpr protocol::Duration time_for_a_grant = 300ms;
 
 protocol::session::Campaign campaign_of(const Plan& plan, const std::optional<CheckProcess>& check) {
     protocol::session::Campaign campaign = plan.campaign;
-    campaign.news = plan.yields;
+    campaign.news = plan.yields_from != protocol::never;
     if (check) campaign.condition = check->condition();
     if (check && !check->has_passed()) campaign.priority = protocol::Priority{0};
     return campaign;
@@ -76,13 +76,14 @@ Attempt::Attempt(Surroundings& around, const Plan& plan, const Program& program,
 Time Attempt::next_deadline() const {
     if (can_start()) return protocol::long_ago;  // Since an extension from the bundle.
     const Time leaves_at = seat_.risks_slot() ? command_.lease().kill_at() : gives_up_at();
-    return std::min({command_.next_deadline(), leaves_at, explains_wait_at()});
+    const Time names_cause_at = has_started() ? protocol::never : around_.wait_cause.next_deadline();
+    return std::min({command_.next_deadline(), leaves_at, explains_wait_at(), names_cause_at});
 }
 
 // However short the wait is, the daemon gets its time to answer.
 Time Attempt::gives_up_at() const {
     if (has_started() || is_granted()) return protocol::never;
-    const Time wanted = leaves_for_ ? began_ : std::min(plan_.lead_before, yields_at_);
+    const Time wanted = leaves_for_ ? began_ : std::min(plan_.lead_before, std::max(plan_.yields_from, yields_at_));
     return has_joined_ ? wanted : std::max(wanted, began_ + time_to_join);
 }
 
@@ -156,6 +157,7 @@ void Attempt::watch_the_wait() {
     } else if (now >= explains_wait_at()) {
         explain_wait();
     }
+    if (!outcome_) around_.wait_cause.say_if_due(now, around_.voice);
 }
 
 Time Attempt::explains_wait_at() const {
@@ -166,18 +168,21 @@ Time Attempt::explains_wait_at() const {
 // A call that is not quiet has printed the words of the daemon as they came.
 void Attempt::explain_wait() {
     explained_ = reason_to_wait();
-    if (plan_.is_quiet || waits_for_.text.empty()) around_.voice.say_once(*explained_ + "; waiting");
+    if (!around_.wait_cause.was_said() && (plan_.is_quiet || waits_for_.text.empty()))
+        around_.voice.say_once(*explained_ + "; waiting");
+    around_.wait_cause.note_said();
 }
 
 std::string Attempt::reason_to_wait() const {
     if (awaits_check_) return "the check " + words(around_.check->condition());
     if (!has_joined_ && waits_for_.text.empty()) return "the daemon does not answer";
     if (has_joined_ && plan_.why_waiting) return plan_.why_waiting();
+    if (waits_for_.text.empty()) return around_.wait_cause.text();
     return has_joined_ || plan_.ends_by_itself() ? waits_for_.text : "";
 }
 
 std::string Attempt::why_not_led() const {
-    if (!leader_.empty()) return plan_.name.str() + " is led by " + leader_;
+    if (!leader_.empty() && plan_.yields_from == protocol::long_ago) return plan_.name.str() + " is led by " + leader_;
     const std::string text =
         seat_.is_call() ? "the command was not started within --wait" : "this host did not lead within --wait";
     const std::string reason = reason_to_wait();
@@ -210,6 +215,7 @@ void Attempt::on(const client::Joined& joined) {
     }
     has_joined_ = true;
     waits_for_ = {};
+    around_.wait_cause.note_join();
     named_guardian_ = named_command_ = std::nullopt;
     is_command_held_ = false;
 }
@@ -226,6 +232,7 @@ void Attempt::on(const client::HeldProcess& held) {
 // After a hand-over has failed, a command that is stopping keeps its old token, and has its grace under the new one.
 void Attempt::on(const client::Granted& granted) {
     if (has_started() && granted.clock >= command_.lease().valid_until) return;
+    around_.wait_cause.end();
     token_ = granted.token;
     granted_at_ = client::now();
     if (granted.slot && plan_.campaign.once) slot_ = slot_granted(granted, plan_.campaign.once->per);
@@ -260,6 +267,8 @@ void Attempt::on(const client::Refused& refused) {
 }
 
 void Attempt::on(const client::Waiting& waiting) {
+    if (!waiting.cause.empty() && !seat_.is_call()) return around_.wait_cause.hear(waiting, plan_.is_quiet);
+    around_.wait_cause.end();
     waits_for_ = waiting;
     if (plan_.is_quiet || (lack_of_room() && !plan_.is_alone)) return;
     around_.voice.say_at_most_every(plan_.is_alone ? 0s : 10s, waiting.text + "; waiting");
@@ -267,7 +276,7 @@ void Attempt::on(const client::Waiting& waiting) {
 
 // If this host leads, the grant is under way, or another process has it.
 void Attempt::on(const protocol::Announcement& announcement) {
-    if (!plan_.yields || announcement.leader_id == protocol::nobody) return;
+    if (plan_.yields_from == protocol::never || announcement.leader_id == protocol::nobody) return;
     leader_ = announcement.leader;
     yields_at_ = std::min(yields_at_, client::now() + (leader_ == announcement.node ? time_for_a_grant : 0s));
 }
@@ -291,6 +300,10 @@ void Attempt::finish_with(const Command::End& end) {
         outcome.text += what_is_left(end.time);
     } else if (refusal_) {
         outcome = *refusal_;
+    } else if (!has_started() && WIFSIGNALED(end.wait_status)) {
+        // The daemon kills that process if this one is granted a token while it is suspended. No work is lost by that.
+        outcome.kind = Outcome::Kind::unstarted;
+        seat_.leave(around_.signals.is_stop_pending());
     } else if (end.kind == Kind::expired || (revoked_ && end.kind != Kind::stuck)) {
         // A command that was asked to stop has lost leadership, whatever its exit status.
         revoked_ ? seat_.give_back() : seat_.leave_late();

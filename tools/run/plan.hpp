@@ -26,7 +26,7 @@ struct Plan {
     bool is_alone = true;
     bool is_quiet{};  // Only failures are printed.
     protocol::Time lead_before{protocol::never};  // If this host does not lead by then, give up.
-    bool yields{};  // Give up as soon as another host leads.
+    protocol::Time yields_from{protocol::never};  // From then on, give up if another process was seen to lead.
     // The command is killed so much earlier, because many others of this process may have to be killed with it.
     protocol::Duration time_for_the_others{};
     // For a lock: asks the daemon why the call waits. The call says that at this time, or else when it gives up.
@@ -52,6 +52,7 @@ struct Outcome {
         no_room,  // The daemon cannot take all shards of the set.
         broken,  // The guardian process has ended or is late.
         failed,  // `run` or its guardian process lacks something, such as a process or a descriptor.
+        unstarted,  // The process for the command was killed while it waited. Only another attempt can lead.
         skipped,  // The command of this slot was started by another call.
         checked,  // The wait for the first pass of the check is over. Only another attempt can lead.
     };

@@ -70,8 +70,8 @@ void Seat::leave_late() {
 
 void Seat::leave(bool was_told) {
     wait_only_if_last(was_told);
-    if (is_call_) return has_begun_ ? session_.resign() : session_.resign_unused();
-    was_told ? session_.ended(stopped_cleanly) : session_.resign();
+    if (was_told && !is_call_) return session_.ended(stopped_cleanly);
+    has_begun_ ? session_.resign() : session_.resign_unused();
 }
 
 // The daemon would ignore the last words of a process that has ended. One that goes on has other things to do.

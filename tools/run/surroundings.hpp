@@ -5,6 +5,7 @@
 
 #include <zmq.hpp>
 
+#include "client/clock.hpp"
 #include "client/session_bundle.hpp"
 #include "protocol/workers/failure_series.hpp"
 #include "tools/run/back_off.hpp"
@@ -14,6 +15,7 @@
 #include "tools/run/signals.hpp"
 #include "tools/run/terminal.hpp"
 #include "tools/run/voice.hpp"
+#include "tools/run/wait_cause.hpp"
 
 namespace bellwether::run {
 
@@ -24,6 +26,7 @@ struct Surroundings {
     Reaper reaper;
     std::optional<CheckProcess> check;
     Voice voice;
+    WaitCause wait_cause{client::now()};
     Terminal terminal;
     MemoryKills memory_kills;
     // All shards share it, because a host on trial gets another shard each time.

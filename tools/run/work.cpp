@@ -33,7 +33,7 @@ Work scheduled(Work work) {
     const auto slot = protocol::jobs::Slot::at(*once.time, once.per, *once.utc_offset);
     const auto begin = slot.begin_in_zone([&](auto time) { return *client::once_per(once.per, time).utc_offset; });
     work.program.environment.emplace_back("BELLWETHER_SLOT", std::to_string(begin.time_since_epoch().count()));
-    work.plan.yields = false;  // The call learns from the leader whether the job has started.
+    work.plan.yields_from = protocol::never;  // The call learns from the leader whether the job has started.
     return work;
 }
 
@@ -54,7 +54,8 @@ std::vector<Work> for_each_shard(Work set) {
     const std::uint16_t shards = set.plan.campaign.shards;
     set.program.descriptors = make_room_for_shards(shards);
     set.program.commands = shards;
-    set.plan.is_alone = set.plan.may_stand_back = set.plan.yields = false;
+    set.plan.is_alone = set.plan.may_stand_back = false;
+    set.plan.yields_from = protocol::never;
     set.plan.time_for_the_others = (shards - 1) * time_to_kill_one;
     // Shards move between hosts that are well, and one that has left may have to come back.
     set.plan.again = std::max(set.plan.again, Plan::Again::after_lost_leadership);

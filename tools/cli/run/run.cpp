@@ -35,6 +35,7 @@
 #include "tools/run/say.hpp"
 #include "tools/run/signals.hpp"
 #include "tools/run/supervisor.hpp"
+#include "tools/run/wait_cause.hpp"
 #include "tools/run/zeromq_start.hpp"
 
 namespace bellwether::cli {
@@ -48,7 +49,7 @@ constexpr protocol::Duration daemon_look_interval = 200ms;  // While there is no
 constexpr protocol::Duration default_wait_for_slot = 1min;
 constexpr protocol::Duration usual_time_to_start = 90s;  // As in systemd.
 constexpr protocol::Duration time_for_one_try = 5s;  // Of --wait 0s. An election takes much less, if it succeeds.
-constexpr protocol::Duration silent_wait_for_lock = 1min;  // Without a terminal.
+constexpr protocol::Duration time_for_short_try = 1s;  // Of a longer --wait.
 constexpr const char* not_led_in_time = "this host did not lead within --wait";
 
 // cron mails whatever a job prints.
@@ -60,7 +61,7 @@ bool is_quiet(const RunOptions& options) {
 // Until then, a call that begins now does not say why it waits.
 protocol::Time end_of_silence(const RunOptions& options) {
     if (!is_quiet(options)) return protocol::long_ago;
-    return options.lock ? client::now() + silent_wait_for_lock : protocol::never;
+    return options.lock ? client::now() + run::WaitCause::silent_wait : protocol::never;
 }
 
 auto ask_for_status(const std::filesystem::path& run_dir, const std::optional<protocol::ElectionName>& only) {
@@ -74,6 +75,7 @@ int status_of(const Outcome& outcome) {
         case Outcome::Kind::told_off: return 128 + outcome.wait_status;
         case Outcome::Kind::skipped: return exit_done;
         case Outcome::Kind::checked:
+        case Outcome::Kind::unstarted:
         case Outcome::Kind::not_led: return exit_run_not_led;
         case Outcome::Kind::failed:
         case Outcome::Kind::no_room:
@@ -135,20 +137,27 @@ run::Program program_of(const RunOptions& options, const run::Unit& unit, const 
 }
 
 run::Plan plan_of(const RunOptions& options, const std::filesystem::path& run_dir, protocol::Time lead_before) {
-    const bool tries_once = options.wait == 0s;
-    return {.run_dir = run_dir,
-            .name = options.election,
-            .campaign = {.election = options.election,
-                         .metadata = options.session.metadata,
-                         .priority = options.session.priority,
-                         .once = options.session.once,
-                         .is_service = options.restart,
-                         .shards = options.shards,
-                         .grace = options.grace.value_or(0s),
-                         .is_lock = options.lock},
-            .is_quiet = is_quiet(options),
-            .lead_before = tries_once ? client::now() + time_for_one_try : lead_before,
-            .yields = tries_once};
+    run::Plan plan{.run_dir = run_dir,
+                   .name = options.election,
+                   .campaign = {.election = options.election,
+                                .metadata = options.session.metadata,
+                                .priority = options.session.priority,
+                                .once = options.session.once,
+                                .is_service = options.restart,
+                                .shards = options.shards,
+                                .grace = options.grace.value_or(0s),
+                                .is_lock = options.lock},
+                   .is_quiet = is_quiet(options),
+                   .lead_before = lead_before};
+    // However short the wait is, a name that no other process leads gets the time for its election.
+    if (options.wait == 0s) {
+        plan.yields_from = protocol::long_ago;
+        plan.lead_before = client::now() + time_for_one_try;
+    } else if (options.wait && *options.wait < time_for_short_try && !options.session.once) {
+        plan.yields_from = lead_before;
+        plan.lead_before = client::now() + time_for_short_try;
+    }
+    return plan;
 }
 
 std::optional<node::HealthCheck> check_of(const RunOptions& options) {
