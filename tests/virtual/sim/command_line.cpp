@@ -34,6 +34,8 @@ struct Call {
     unsigned jobs = 1;
     bool trace = false;
     bool all = false;
+    bool steps = false;
+    std::uint64_t step = 0;
     bool plan = false;
     bool json = false;
     bool shrink = true;
@@ -129,7 +131,10 @@ void add_options(CLI::App& app, Call& call, Words& words) {
                  "Workers come and go. They run a service, and take part in --calls and --shards");
     app.add_flag("--pauses", call.options.has_pauses, "An operator pauses and resumes services, shards and the job");
     app.add_flag("--locks", call.options.has_locks, "Scripts take new locks, and the same ones again");
-    app.add_flag("--no-rest", call.options.lets_none_rest, "No election sleeps; the run must have the same hash");
+    auto* no_rest =
+        app.add_flag("--no-rest", call.options.lets_none_rest, "No election sleeps; the run must have the same hash");
+    app.add_flag("--status", call.options.hashes_status, "The hash takes the status after each step, too")
+        ->excludes(no_rest);
     app.add_flag("--ask-early", call.options.asks_early, "Check that no node acts before the deadline that it gave");
     auto* only =
         app.add_option("--only-faults", words.only, "Inflict only these of the plan: 3,7,9 or none")->type_name("LIST");
@@ -137,6 +142,10 @@ void add_options(CLI::App& app, Call& call, Words& words) {
     auto* all = app.add_flag("--all", call.all, "With --trace: the small print, too");
     auto* plan = app.add_flag("--plan", call.plan, "Show the faults of the run and do nothing");
     auto* json = app.add_flag("--json", call.json, "The summary as one JSON object");
+    auto* steps = app.add_flag("--steps", call.steps, "Show each step, with the hash up to its end");
+    auto* step = app.add_option("--step", call.step, "Show each value that the hash takes in this step")
+                     ->type_name("N")
+                     ->check(CLI::PositiveNumber);
     app.add_flag("!--no-shrink", call.shrink, "Leave failing runs as they are");
     seeds->excludes(seed)->excludes(only)->excludes(trace)->excludes(plan);
     scenario->excludes(mix)->excludes(nodes)->excludes(voters);
@@ -144,6 +153,8 @@ void add_options(CLI::App& app, Call& call, Words& words) {
     json->excludes(trace)->excludes(plan);
     plan->excludes(trace)->excludes(only);
     all->needs(trace);
+    for (auto* listing : {steps, step}) listing->excludes(seeds)->excludes(trace)->excludes(plan)->excludes(json);
+    step->excludes(steps);
     app.footer(names());
 }
 
@@ -280,7 +291,8 @@ void show_failure(const Failure& failure, bool shrink, std::ostream& out) {
 }
 
 int one_run(const Call& call, std::ostream& out) {
-    const Outcome outcome = run(call.options, trace_on(out, call.all));
+    const Outcome outcome =
+        call.trace ? run(call.options, trace_on(out, call.all)) : run(call.options, {}, Digest{out, call.step});
     if (outcome.violation) {
         out << outcome.violation->number << " after " << outcome.violation->at / 1ms
             << " ms: " << outcome.violation->what << "\n";
@@ -313,7 +325,7 @@ int simulate(int argc, const char* const* argv, std::ostream& out, std::ostream&
         }
         return no_violation;
     }
-    if (call.trace) return one_run(call, out);
+    if (call.trace || call.steps || call.step != 0) return one_run(call, out);
     const Totals totals =
         campaign(call.options, call.first, call.last, call.jobs, progress_on(err, call.last - call.first + 1));
     if (::isatty(STDERR_FILENO) != 0) err << "\r\033[K";

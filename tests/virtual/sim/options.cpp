@@ -67,6 +67,7 @@ std::string arguments(const Options& options) {
     if (options.has_pauses) text += " --pauses";
     if (options.has_locks) text += " --locks";
     if (options.asks_early) text += " --ask-early";
+    if (options.hashes_status) text += " --status";
     if (options.nodes != 0) {
         text += " --nodes " + std::to_string(options.nodes);
     }

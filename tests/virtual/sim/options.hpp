@@ -73,6 +73,8 @@ struct Options {
     bool has_locks = false;  // Scripts take locks while the faults last: plan_locks.hpp.
     bool asks_early = false;  // Before each event a node is asked whether it has anything to do before its deadline.
     bool lets_none_rest = false;  // Each step looks at every election, as if a word or a deadline was for all.
+    // The hash takes the node's status after each step, too. That is slow, and the status of a sleeping election lags.
+    bool hashes_status = false;
 
     [[nodiscard]] bool changes_voters() const { return mix == Mix::members || mix == Mix::strangers; }
     [[nodiscard]] bool has_tight_clocks() const { return mix == Mix::drift || mix == Mix::heirs; }

@@ -24,7 +24,7 @@ std::optional<Violation> judged(const Plan& plan, std::optional<Violation> viola
 
 }  // namespace
 
-Outcome run(const Options& options, const Teller& teller) {
+Outcome run(const Options& options, const Teller& teller, Digest digest) {
     const Plan plan = make_plan(options);
     std::vector<Plan::Saying> unheard = plan.sayings;
     Teller listener = teller;
@@ -36,7 +36,7 @@ Outcome run(const Options& options, const Teller& teller) {
             if (teller) teller(when, node, line, notable);
         };
     }
-    World world{plan, std::move(listener)};
+    World world{plan, std::move(listener), std::move(digest)};
     Outcome outcome = world.run();
     outcome.violation = judged(plan, std::move(outcome.violation), unheard);
     return outcome;

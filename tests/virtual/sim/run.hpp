@@ -11,6 +11,6 @@
 
 namespace bellwether::sim {
 
-[[nodiscard]] Outcome run(const Options& options, const Teller& teller = {});
+[[nodiscard]] Outcome run(const Options& options, const Teller& teller = {}, Digest digest = {});
 
 }  // namespace bellwether::sim

@@ -19,9 +19,10 @@ constexpr std::size_t most_remembered = 512;
 
 }  // namespace
 
-World::World(const Plan& plan, Teller teller)
+World::World(const Plan& plan, Teller teller, Digest digest)
     : plan_{plan},
       teller_{std::move(teller)},
+      digest_{std::move(digest)},
       network_{plan, calendar_, frames_},
       codec_{cluster_name},
       invariants_{plan.voters(), [this](std::string_view number, const std::string& what) { violate(number, what); }},
@@ -182,7 +183,7 @@ Outcome World::run() {
         look_at_missed_slots();
         if (is_quiet_ && operator_.is_busy()) violate("L15", "the orders of the operator do not succeed");
     }
-    outcome_.hash = digest_.value();
+    outcome_.hash = digest_.finish();
     outcome_.simulated = now_.time_since_epoch();
     outcome_.frames = network_.sent();
     outcome_.leaderships = invariants_.leaderships().size() - (plan_.led_before != Term{} ? 1 : 0);

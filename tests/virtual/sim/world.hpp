@@ -35,7 +35,7 @@ using Teller = std::function<void(TrueTime when, NodeId node, const std::string&
 
 class World {
 public:
-    explicit World(const Plan& plan, Teller teller = {});
+    explicit World(const Plan& plan, Teller teller = {}, Digest digest = {});
     World(const World&) = delete;
     World& operator=(const World&) = delete;
 

@@ -173,6 +173,7 @@ void World::recorded(Daemon& daemon) {
         return calendar_.plan(now_ + 20ms, {.what = Entry::What::recorded, .at = daemon.id(), .life = daemon.life});
     }
     slots_.is_on_disk(daemon.id(), daemon.records.finish());
+    digest_.begin_step(now_, daemon.id(), Stored{});
     perform(daemon, daemon.machine->records_stored(daemon.moment(now_)));
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/core/listing.hpp"
 #include "tests/virtual/checker/overloaded.hpp"
 #include "tests/virtual/explore/inspector.hpp"
 #include "tests/virtual/sim/old_version.hpp"
@@ -32,13 +33,16 @@ void World::step(Daemon& daemon, const Event& event) {
     if (plan_.options.asks_early && !std::holds_alternative<Deadline>(event) && !outcome_.violation) ask_early(daemon);
     if (outcome_.violation) return;
     ++outcome_.steps;
-    digest_.add_number(static_cast<std::uint64_t>(now_.time_since_epoch().count()) ^
-                       (std::uint64_t{daemon.id().value} << 48U) ^ (std::uint64_t{event.index()} << 56U));
+    digest_.begin_step(now_, daemon.id(), event);
     if (plan_.options.lets_none_rest) Inspector::wake_all(Inspector::elections_of(*daemon.machine));
     perform(daemon, daemon.machine->step(daemon.moment(now_), event));
 }
 
 void World::perform(Daemon& daemon, const Core::Effects& effects) {
+    digest_.add_effects(effects);
+    if (plan_.options.hashes_status) {
+        digest_.add_status(daemon.machine->status(daemon.moment(now_)), daemon.machine->workers(daemon.moment(now_)));
+    }
     const std::vector<Held> held = daemon.machine->held();
     note_list(daemon);
     if (daemon.is_worker()) note_work_of(daemon, held);
@@ -123,7 +127,6 @@ void World::perform(Daemon& daemon, const Action& action) {
             daemon.begins_anew = left.begins_anew;
         },
     };
-    digest_.add_action(action);
     std::visit(handlers, action);
 }
 
