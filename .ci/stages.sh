@@ -5,17 +5,15 @@ list_stages() {
     cat <<'END'
 STAGE        MINUTES  RUN IT AFTER A CHANGE TO                   IT CHECKS
 gate              32  anything                                   all that is quick, and that a stall cannot fail
-system            40  the daemon, the command line or a script   real daemons with short timers, the drill, floods
-integration       45  a client, the page, the wire or a recipe   other software, all releases, these checks
-programs          25  run, shards or workers                     crowds, long campaigns, well-known programs
-search            25  protocol/ or a parser                      all seeds, years of cron, planted bugs, fuzzers
+system            50  the daemon, the command line or a script   real daemons with short timers, the drill, floods
+integration       55  a client, the page, the wire or a recipe   other software, all releases, these checks
+programs          35  run, shards or workers                     crowds, long campaigns, well-known programs
+search            30  protocol/ or a parser                      all seeds, years of cron, planted bugs, fuzzers
 sanitizers        40  threads, lifetimes or a parser             all unit tests under ASan, UBSan and TSan
-style             45  many headers, or .clang-tidy               clang-tidy on all sources; each header alone
+style             45  many headers, .clang-tidy or .github/      clang-tidy on all sources; each header alone; actionlint
 compilers         55  the CMake files                            plain CMake with gcc and clang; clang 14 and 22
 debian13          20  the CMake files, or the list of packages   the README's two commands on a minimal Debian 13
 files             40  packaging/                                 builds the files of a release, and tries them
-static            40  packaging/static/                          the tests of system, on the static programs
-static_more       45  packaging/static/                          the tests of integration, on the static programs
 archive           56  packaging/static/, units or installers     other roots, systemd, arm64, cost, a second build
 hosts             55  the units, installers or Compose files     upgrades, systemd and Compose
 kubernetes        55  the images or manifests                    Kubernetes, a Deployment and its rollouts
@@ -38,31 +36,35 @@ stage_gate() {
 stage_system() {
     prepare install install_for --ci
     prepare build build_dev system_tests node_tests
+    prepare archive unpack_archive
     prepare releases build_releases d66b8d2
-    check timed run_kinds timed
-    check drill run_kinds drill
-    check flood run_kinds flood
+    check timed run_as_shipped timed
+    check drill run_as_shipped drill
+    check flood run_as_shipped flood
 }
 
 stage_integration() {
     prepare micromamba need_micromamba
     prepare install install_for --ci
     prepare build build_dev system_tests
+    prepare archive unpack_archive
     prepare releases build_releases
-    check tests run_kinds integration
+    check tests run_as_shipped integration
     check "host project" tests/integration/host_project_test.sh "$PWD/build/ci/build/dev"
 }
 
 stage_programs() {
     prepare install install_for --ci --programs
     prepare build build_dev bellwetherd bellwether bellwether-observe only-one
-    check tests run_kinds programs
+    prepare archive unpack_archive
+    check tests run_as_shipped programs
 }
 
 stage_search() {
     prepare install install_for --gate
     prepare build build_dev all
     check tests run_kinds long
+    check comparison tests/virtual/sim/compare_commits_test.sh
 }
 
 stage_sanitizers() {
@@ -72,9 +74,11 @@ stage_sanitizers() {
 }
 
 stage_style() {
+    prepare micromamba need_micromamba
     prepare install install_for --gate
     check tidy tools/lint/run.sh --full tidy
     check headers tools/lint/layout.py --headers build/tidy
+    check workflow lint_workflow
 }
 
 stage_compilers() {
@@ -99,17 +103,6 @@ stage_files() {
     prepare debian tools/package.sh
     check archive tests/release/run.sh contents uses
     check packages tests/release/package_test.sh build/package
-}
-
-stage_static() {
-    prepare install install_for --ci
-    check tests tests/release/run.sh daemons
-}
-
-stage_static_more() {
-    prepare micromamba need_micromamba
-    prepare install install_for --ci
-    check tests tests/release/run.sh software
 }
 
 stage_archive() {
@@ -164,6 +157,11 @@ build_releases() { tests/support/build_releases.sh "$BELLWETHER_RELEASES" "$@"; 
 
 run_kinds() { in_copy tests/run.py dev --equipped "$@"; }
 
+unpack_archive() { tests/release/unpack.sh build/ci/build/shipped; }
+
+# The tests in Python run on the static programs of the archive. What cannot run there runs on the build `dev`.
+run_as_shipped() { run_kinds "$@" --programs "build/shipped/$(dpkg --print-architecture)" --rest; }
+
 meet_last_release() {
     build_releases "$(tail -n 1 tests/support/releases.txt)"
     run_kinds compatibility
@@ -186,6 +184,12 @@ sanitize() {
     configure "$1"
     cmake --build --preset "$1" --target quick_tests
     tests/run.py "$1" unit
+}
+
+lint_workflow() {
+    [[ -d build/actionlint ]] ||
+        micromamba create --quiet --yes --prefix "$PWD/build/actionlint" --channel conda-forge actionlint
+    micromamba run --prefix "$PWD/build/actionlint" actionlint .github/workflows/*.yml
 }
 
 # Runs the line of the README with this compiler, in a build folder of its own.

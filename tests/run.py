@@ -55,6 +55,7 @@ AT_A_TIME = {
 }
 MOST_OUTPUT = str(16 << 20)  # Of one test. ctest would keep 1 KB, and cut off the line that tells of a skip.
 IN_PYTHON = r"_test\.[A-Z]"  # The names of the tests that need no build.
+SKIPPED_CASE = re.compile(r"(?m)^SKIPPED (?:(\w+\.test\w+)|setUpClass \((\w+)\)).*")  # See harness/case.py.
 LACKS_SOFTWARE = re.compile(r"not installed|has not unpacked|BELLWETHER_RELEASES")
 
 
@@ -64,6 +65,10 @@ class Result:
     output: str
     failed: bool
     skipped: bool
+
+    def skipped_cases(self) -> list[str]:
+        """Of a test in Python, as `Class.test_name`, or as `Class` if its setUpClass has skipped all."""
+        return [case or whole for case, whole in SKIPPED_CASE.findall(self.output)]
 
     def skips(self) -> list[str]:
         """With their reasons. A test that has several cases names those that it skips, also if the others pass."""
@@ -124,14 +129,15 @@ def show_progress(kind: str, lines: Iterable[str], log: TextIO) -> None:
                 print(f"{kind}: {done} of {total} tests have run", flush=True)
 
 
-def run(kind: str, names: str, options: argparse.Namespace, log: TextIO) -> list[Result]:
-    variables = {"BELLWETHER_PROGRAMS": options.programs or ""}
+def run(kind: str, names: str, options: argparse.Namespace, log: TextIO, *, without: str = "",
+        **variables: str) -> list[Result]:
+    without = "|".join(filter(None, [without, options.without])) or "^$"
     if kind == "benchmark":
         variables["BELLWETHER_BENCHMARK"] = "1"
     with tempfile.TemporaryDirectory() as directory:
         report = Path(directory, "report.xml")
         command = ["ctest", "--preset", options.preset, "--label-regex", f"^{kind}$", "--no-label-summary",
-                   "--tests-regex", names, "--exclude-regex", options.without or "^$",
+                   "--tests-regex", names, "--exclude-regex", without, "--no-tests=ignore",
                    "--parallel", str(AT_A_TIME[kind]), "--output-junit", str(report),
                    "--test-output-size-passed", MOST_OUTPUT, "--test-output-size-failed", MOST_OUTPUT]
         with subprocess.Popen(command, env=os.environ | variables, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
@@ -145,12 +151,31 @@ def run(kind: str, names: str, options: argparse.Namespace, log: TextIO) -> list
             finally:  # Ctrl-C ends ctest, too. Its pipe must stay open for as long as the thread reads.
                 progress.join()
         results = [result_of(case) for case in ElementTree.parse(report).iter("testcase")] if report.exists() else []
-    if not results or (ctest.returncode != 0 and not any(result.failed for result in results)):
+    if ctest.returncode != 0 and not any(result.failed for result in results):
         results.append(Result(f"ctest, for the {kind} tests", "", failed=True, skipped=False))
     for result in results:
         if result.failed:
             print(f"-- the output of {result.name}\n{result.output}", flush=True)
     return results
+
+
+def exactly(names: Iterable[str]) -> str:
+    return "|".join(f"^{re.escape(name)}$" for name in names)
+
+
+def run_on_programs(kind: str, names: str, options: argparse.Namespace, log: TextIO) -> list[Result]:
+    """Each case of a test runs to its end once: on the given programs if it can, and with --rest else on the build."""
+    results = run(kind, IN_PYTHON if names == "." else names, options, log, BELLWETHER_PROGRAMS=options.programs)
+    if not options.rest:
+        return results
+    if unfinished := [result for result in results if result.skipped_cases()]:
+        cases = " ".join(case for result in unfinished for case in result.skipped_cases())
+        results += run(kind, exactly(result.name for result in unfinished), options, log, BELLWETHER_CASES=cases)
+        for result in unfinished:  # The second run tells what became of these cases.
+            result.output = SKIPPED_CASE.sub("", result.output)
+            if result.skipped:
+                results.remove(result)
+    return results + run(kind, ".", options, log, without=IN_PYTHON)
 
 
 def main() -> int:
@@ -164,7 +189,11 @@ def main() -> int:
     parser.add_argument("--stalls", action="store_true", help=f"stop all processes for {STANDS} s after each {RUNS} s")
     parser.add_argument("--programs", type=lambda folder: os.path.abspath(folder), metavar="FOLDER",
                         help="run the tests in Python on these programs; the preset need only be configured")
+    parser.add_argument("--rest", action="store_true",
+                        help="after --programs, run the cases that were skipped, and those in C++, on the build")
     options = parser.parse_args()
+    if options.rest and (not options.programs or options.only or options.skipped):
+        parser.error("--rest needs --programs, and runs whole kinds: it takes neither --only nor --skipped")
     os.chdir(Path(__file__).resolve().parents[1])
 
     summary = Summary(options.without, options.equipped)
@@ -177,9 +206,10 @@ def main() -> int:
     with record.with_name("tests.log").open("a" if is_in_stage else "w", buffering=1, encoding="utf-8") as log:
         print(f"The whole output goes to {log.name}", flush=True)
         for kind in options.kinds:
-            again = "|".join(f"^{re.escape(name)}$" for its_kind, name in skipped_before if its_kind == kind)
-            if names := again if options.skipped else options.only or (IN_PYTHON if options.programs else "."):
-                results = run(kind, names, options, log)
+            again = exactly(name for its_kind, name in skipped_before if its_kind == kind)
+            if names := again if options.skipped else options.only or ".":
+                results = (run_on_programs if options.programs else run)(kind, names, options, log)
+                results = results or [Result(f"ctest, for the {kind} tests", "", failed=True, skipped=False)]
                 summary.results += results
                 skipped += [f"{kind} {result.name}\n" for result in results if result.skips()]
     record.write_text("".join(skipped))

@@ -1,6 +1,11 @@
 # This workflow has not run on GitHub yet: the project has no repository there.
 name: gate
-on: [push, pull_request]
+on:
+  push:
+  pull_request:
+  schedule:
+    - cron: "17 3 * * 0"
+  workflow_dispatch:
 permissions:
   contents: read
 jobs:
@@ -16,3 +21,27 @@ jobs:
           fetch-depth: 0 # The gate builds the last release.
       - run: git config --global --add safe.directory "$PWD" # The checkout belongs to the user of the runner.
       - run: .ci/run
+
+  # Once a week, or when a person asks: each stage that the gate leaves out.
+  weekly:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    name: ${{ matrix.stage }}
+    runs-on: ubuntu-latest
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [system, integration, programs, search, sanitizers, style, compilers, debian13, files, archive, hosts,
+                kubernetes, analyser]
+    container:
+      image: buildpack-deps:bookworm-scm
+      options: --init --privileged
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # Some stages build all releases.
+      - uses: mamba-org/setup-micromamba@v2 # Some stages take programs from conda-forge.
+        with:
+          init-shell: none
+      - run: git config --global --add safe.directory "$PWD"
+      - run: .ci/run ${{ matrix.stage }}

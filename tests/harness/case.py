@@ -1,5 +1,6 @@
 """What ties the harness to unittest and ctest."""
 
+import os
 import sys
 import tempfile
 import unittest
@@ -13,6 +14,8 @@ from .shard_set import ShardSet
 from .supervisor import supervise
 
 ALL_SKIPPED = 77
+# `tests/run.py --rest` names the only classes and cases to run. That is not meant for the processes of a test.
+_CASES = os.environ.pop("BELLWETHER_CASES", "").split()
 
 
 class TestCase(unittest.TestCase):
@@ -52,7 +55,9 @@ class SteadyCase(TestCase):
 class _Loader(unittest.TestLoader):
     def getTestCaseNames(self, testCaseClass: type[unittest.TestCase]) -> Sequence[str]:
         """A class whose name begins with _ is only a base of others."""
-        return [] if testCaseClass.__name__.startswith("_") else super().getTestCaseNames(testCaseClass)
+        group = testCaseClass.__name__
+        names = [] if group.startswith("_") else super().getTestCaseNames(testCaseClass)
+        return [name for name in names if not _CASES or group in _CASES or f"{group}.{name}" in _CASES]
 
 
 class _Result(unittest.TextTestResult):

@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 import tempfile
+import textwrap
 import unittest
 from pathlib import Path
 
@@ -15,7 +16,7 @@ BORROWED = (".ci/copy.sh", ".ci/run", ".ci/stages.sh", ".clang-format", ".clang-
             "CMakePresets.json", "tests/run.py", "tests/support/__init__.py", "tests/support/releases.txt",
             "tests/support/stalls.py", "tools/lint/run.sh", "tools/lint/tidy.py", "tools/steps.sh", "tools/test.sh")
 NOT_NEEDED = ("tools/install-dependencies.sh", "tools/lint/clients.sh", "tests/support/build_releases.sh",
-              "tests/integration/host_project_test.sh")
+              "tests/integration/host_project_test.sh", "tests/release/unpack.sh")
 PROJECT = """
 cmake_minimum_required(VERSION 3.25)
 project(small CXX)
@@ -190,6 +191,38 @@ class TestCommand(_SmallProject):
                     "1 passed, 0 failed, 2 skipped")
         self.script("kinds/uses", "true")
         self.expect(0, "tests/run.py dev unit uses timed --skipped", "1 passed, 0 failed, 1 skipped")
+
+    def test_each_case_runs_once_on_the_programs_that_ship_or_else_on_the_build(self):
+        self.write("some_test.py", textwrap.dedent(f"""
+            import harness
+            def note(case, needs_build=False):
+                if needs_build:
+                    harness.places.need_preloading()
+                print(case, harness.BIN.name, file=open({str(self.root / "ran")!r}, "a"))
+            class Mixed(harness.TestCase):
+                def test_anywhere(self): note("anywhere")
+                def test_preloads(self): note("preloads", needs_build=True)
+                def test_nowhere(self): harness.need("no-such-program")
+            class Whole(harness.TestCase):
+                setUpClass = classmethod(lambda _: harness.places.need_preloading())
+                def test_all(self): note("whole")
+            harness.main()"""))
+        self.write("CMakeLists.txt", PROJECT + f"""foreach(class Mixed Whole)
+            add_test(NAME timed.some_test.${{class}} COMMAND {harness.PYTHON} -B {self.root}/some_test.py ${{class}})
+            set_tests_properties(timed.some_test.${{class}} PROPERTIES LABELS timed SKIP_RETURN_CODE 77
+                                 ENVIRONMENT "PYTHONPATH={ROOT}/tests;BELLWETHER_BIN={self.root}/built")
+            endforeach()""")
+        self.write("shipped/bellwetherd", "static")
+        self.write("built/bellwetherd", "/ld-linux")
+        self.script("kinds/timed", f"echo c++ built >>{self.root}/ran")
+        said = self.expect(0, "cmake --preset dev && tests/run.py dev timed drill --programs shipped --rest",
+                           "skipped: timed.some_test.Mixed: Mixed.test_nowhere", "0 failed, 1 skipped")
+        self.assertNotIn("LD_PRELOAD", said)
+        self.assertCountEqual((self.root / "ran").read_text().splitlines(),
+                              ["anywhere shipped", "preloads built", "whole built", "c++ built"])
+        self.expect(1, "tests/run.py dev timed --programs shipped --rest --equipped", "FAILED: .*no-such-program")
+        self.expect(1, "tests/run.py dev programs --programs shipped --rest", "FAILED: ctest, for the programs tests")
+        self.expect(2, "tests/run.py dev timed --rest", "needs --programs")
 
     def test_stalls_reach_a_process_in_another_session_and_wake_none_that_the_test_has_stopped(self):
         self.expect(0, "tools/test.sh")

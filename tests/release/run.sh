@@ -13,8 +13,6 @@ Builds the archives, and runs these steps, or all:
   contents  the programs are static and hardened, and the archive names all that is linked in
   uses      the uses of the README, with the static programs
   roots     one mesh of nodes in an empty root, a busybox root, a root with glibc 2.17, and of 0.2.0
-  daemons   the other Python tests of tests/system, with the static programs
-  software  likewise those of tests/integration
   systemd   the archive on three hosts with systemd; builds the Debian package, too
   arm64     a job through a kill, on Debian's arm64 kernel under qemu-system; needs a quiet host
   cost      memory beside etcd, failover and idle time beside the package; needs a quiet host
@@ -25,7 +23,7 @@ micromamba. It keeps its files in build/release-tests.
 END
 }
 
-all=(contents uses roots daemons software systemd arm64 cost twice)
+all=(contents uses roots systemd arm64 cost twice)
 for word in "$@"; do
     [[ $word != -h && $word != --help ]] || { usage && exit 0; }
     [[ " ${all[*]} " == *" $word "* ]] || { usage >&2 && exit 2; }
@@ -37,28 +35,12 @@ work=$PWD/build/release-tests
 export BELLWETHER_BIN=$work/amd64 BELLWETHER_RELEASES=${BELLWETHER_RELEASES:-$PWD/build/releases}
 export PYTHONPATH=$PWD/tests
 
-# unpack ARCH: builds its archive, and puts the files into $work/ARCH.
-unpack() {
-    local archive
-    archive=$(tools/release.sh "$1")
-    rm -rf "${work:?}/$1" && mkdir -p "$work/$1"
-    tar -xf "$archive" -C "$work/$1" --strip-components 1
-    # The job of these tests.
-    "$2-linux-gnu-g++" -std=c++20 -static -s -I. tests/system/only_one.cpp -o "$work/$1/only-one"
-}
-
 python() { /usr/bin/python3 -B "$@"; }
-
-# The tests that are left out use none of the programs.
-run_kinds() {
-    configure dev
-    tests/run.py dev "$@" --programs "$BELLWETHER_BIN" --equipped \
-        --without '\.(cmake|gates|headers|release|stages)_test'
-}
 
 check_uses() {
     g++ -std=c++20 -DMSGPACK_NO_BOOST client/examples/subscriber.cpp -lzmq -o "$BELLWETHER_BIN/example-subscriber"
-    run_kinds uses
+    configure dev
+    tests/run.py dev uses --programs "$BELLWETHER_BIN" --equipped
 }
 
 check_contents() { python tests/release/contents_test.py Amd64; }
@@ -70,20 +52,10 @@ check_roots() {
     python tests/release/roots_test.py
 }
 
-check_daemons() {
-    tests/support/build_releases.sh "$BELLWETHER_RELEASES" d66b8d2
-    run_kinds steady timed drill flood
-}
-
-check_software() {
-    tests/support/build_releases.sh "$BELLWETHER_RELEASES"
-    run_kinds compatibility integration
-}
-
 check_systemd() { tests/release/platforms/run.sh --lab "$work/lab" archive; }
 
 check_arm64() {
-    unpack arm64 aarch64
+    tests/release/unpack.sh "$work" arm64
     python tests/release/contents_test.py Arm64
     python tests/release/arm64_test.py
 }
@@ -106,7 +78,7 @@ check_twice() {
     cmp "$archive" "$copy/$archive"
 }
 
-step build unpack amd64 x86_64
+step build tests/release/unpack.sh "$work" amd64
 if ((${#failed_steps[@]} == 0)); then
     for name in "$@"; do step "$name" "check_$name"; done
 fi

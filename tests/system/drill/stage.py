@@ -10,7 +10,7 @@ from unittest import SkipTest
 import harness
 from harness import until
 from harness.waiting import poll
-from system.drill.hardware import Dials, Disk, mounted
+from system.drill.hardware import Dials, Disk, library, mounted
 from system.drill.stakes import Stakes
 
 PERIOD = 4  # Seconds from one call of the job to the next.
@@ -97,10 +97,10 @@ class Stage:
         return self._dials.get(node) or Dials(node)
 
     def let_minutes_pass(self, minutes):
-        """For the time of day, by which the history ages. Returns whether that can be done."""
+        """For the time of day, by which the history ages."""
+        library()  # Skips the row with static programs. The stage then runs it on the build for development.
         for dials in self._dials.values():
             dials.move_clock(60 * minutes)
-        return bool(self._dials)
 
     def resolve(self, *nodes):
         """Only the names of these hosts are known."""

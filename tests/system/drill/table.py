@@ -133,8 +133,7 @@ def all_is_well(stage, row):
     found = [each for node in stage.mesh.running() for each in page_findings(node)
              if each["severity"] != "info" or each["code"] == row.code]
     if found and all(each["code"] in FROM_THE_HISTORY for each in found):
-        if not stage.let_minutes_pass(5):
-            return {}
+        stage.let_minutes_pass(5)
     assert not found, f"all should be well: {found}"
     samples = scrape(stage.mesh.running())
     stage.mesh.running()[-1].cli("status", "--check")

@@ -1,5 +1,6 @@
 """Each test and each step of the checks belongs to the gate or to a stage of .ci/run."""
 
+import collections
 import json
 import re
 import shutil
@@ -9,6 +10,7 @@ from harness import BIN, ROOT, run
 from run import AT_A_TIME
 
 KINDS = set(AT_A_TIME) - {"benchmark"}  # A benchmark is also of one of the other kinds.
+WITH_DAEMONS = KINDS - {"unit", "long"}
 STAND_IN = '#!/bin/sh\necho "called $0 $*"'
 # Takes the steps as .ci/run does, but neither copies nor builds.
 ALL_STAGES = """
@@ -17,7 +19,7 @@ check() { "${@:2}"; }; prepare() { "${@:2}"; }; in_copy() { "$@"; }; as_ordinary
 for name in update_copy configure cmake micromamba plain_cmake two_commands demo_with_other_libraries; do
     eval "$name() { :; }"
 done
-for stage in "$@"; do "stage_$stage"; done
+for stage in "$@"; do echo "stage $stage"; "stage_$stage"; done
 """
 
 
@@ -56,6 +58,30 @@ class Stages(harness.TestCase):
         self.assertIn("--headers", self.given_to("tools/lint/layout.py"))
         for script in ROOT.glob("tests/**/*_test.sh"):
             self.assertIn(f"called {script.relative_to(ROOT)} ", self.calls)
+
+    def test_no_test_runs_on_real_daemons_in_two_stages_but_the_uses_of_the_readme(self):
+        ran = collections.defaultdict(list)
+        for stage, calls in re.findall(r"(?ms)^stage (\w+)$(.*?)(?=^stage |\Z)", self.calls):
+            for script, words in re.findall(r"(?m)^called (tests/run.py|tests/release/\S*run.sh) (.*)", calls):
+                for word in words.split():
+                    if word in WITH_DAEMONS or script != "tests/run.py":
+                        ran[script, word].append(stage)
+        self.assertEqual({what: stages for what, stages in ran.items() if len(stages) > 1}, {})
+        self.assertLessEqual(WITH_DAEMONS, {word for script, word in ran if script == "tests/run.py"})
+        # No script of a stage runs a kind behind its back.
+        self.assertNotIn("--all", self.given_to("tools/test.sh"))
+        for script in ROOT.glob("tests/**/*.sh"):
+            self.assertLessEqual(names(r"tests/run\.py \S+ (.*?)(?: --|\n)", script), {"uses"}, script)
+
+    def test_outside_the_gate_the_tests_in_python_run_on_the_programs_that_ship_and_the_rest_on_the_build(self):
+        for kind in WITH_DAEMONS - {"uses", "steady", "compatibility"}:
+            self.assertRegex(self.calls, rf"(?m)^called tests/run.py dev .*\b{kind} --programs \S+ --rest$")
+
+    def test_the_workflow_runs_each_stage_that_the_gate_leaves_out_once_a_week(self):
+        workflow = (ROOT / ".github/workflows/gate.yml").read_text()
+        self.assertRegex(workflow, r'cron: "\d+ \d+ \* \* \d"')
+        self.assertCountEqual(re.findall(r"\w+", re.search(r"(?s)stage: \[(.*?)\]", workflow)[1]),
+                              set(self.minutes) - {"gate"})
 
     def test_each_step_for_the_archive_and_each_platform_is_run(self):
         release = "tests/release/run.sh"
