@@ -59,6 +59,10 @@ std::variant<Host, node::Refusal> parse_host(const std::string& text, std::size_
         return node::Refusal{node::quote(text) + " names no host: write names or addresses, with commas between them"};
     }
     if (equals != std::string::npos) return Host{text.substr(0, equals), address, *port};
+    if (address.ends_with(".toml") || address.ends_with(".conf") || address.ends_with(".cfg")) {
+        return node::Refusal{node::quote(text) + " names a file, not a host: with `init` write `> " + text +
+                             "`, and with `member` write `--mesh " + text + "`"};
+    }
     if (is_localhost(address)) return Host{call_sign(index), "127.0.0.1", *port};
     return Host{node_name(address), address, *port};
 }
@@ -70,7 +74,7 @@ std::vector<std::string> node_lines(const Host& host, std::size_t id, std::size_
                                    "vote = \"" + endpoint(host.address, host.port + 1) + '"'};
     if (!node::is_loopback(host.address) && !node::is_address(host.address)) {
         lines.emplace_back(
-            "bind = \"0.0.0.0\"  # Peers connect to the host name; the node listens on all addresses of its host.");
+            R"(bind = "0.0.0.0"  # Listens on all IPv4 addresses. If its name has only IPv6 ones, write "::".)");
     }
     return lines;
 }

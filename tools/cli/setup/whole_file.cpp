@@ -16,6 +16,7 @@
 #include "node/os/descriptor.hpp"
 #include "node/os/sync_directory.hpp"
 #include "tools/cli/exit_status.hpp"
+#include "tools/cli/text/terminal.hpp"
 
 namespace bellwether::cli {
 
@@ -30,6 +31,16 @@ namespace {
 
 std::filesystem::path directory_of(const std::filesystem::path& file) {
     return file.has_parent_path() ? file.parent_path() : ".";
+}
+
+// The old file is gone by now. After an exception, the caller would take back what the new one needs, such as secrets.
+void sync_replaced(const std::filesystem::path& file) {
+    try {
+        sync_directory(directory_of(file));
+    } catch (const std::system_error& error) {
+        complain("bellwether: warning: " + file.string() +
+                 " is replaced, but a power failure may bring the old file back: " + error.what());
+    }
 }
 
 // A temporary file that takes the final name when it is complete. The destructor removes it otherwise.
@@ -83,7 +94,7 @@ public:
 
     void take_the_place() {
         if (::rename(name_.c_str(), file_.c_str()) != 0) fail(file_, "cannot be replaced");
-        sync_directory(directory_of(file_));
+        sync_replaced(file_);
     }
 
     // Unlike rename(), link() does not replace an existing file.
@@ -95,7 +106,12 @@ public:
                                        "move this one away"};
         }
         ::unlink(name_.c_str());
-        sync_directory(directory_of(file_));
+        try {
+            sync_directory(directory_of(file_));
+        } catch (const std::system_error&) {
+            ::unlink(file_.c_str());
+            throw;
+        }
     }
 
 private:
@@ -144,7 +160,7 @@ void belong_like(const std::filesystem::path& file, const std::filesystem::path&
 
 void rename_file(const std::filesystem::path& from, const std::filesystem::path& to) {
     if (::rename(from.c_str(), to.c_str()) != 0) fail(from, "cannot be renamed");
-    sync_directory(directory_of(to));
+    sync_replaced(to);
 }
 
 bool make_private_directory(const std::filesystem::path& directory) {

@@ -1,5 +1,5 @@
-// Writes files so that after a power failure they are either complete or do not exist. Beside the Failure that
-// each function names, a directory that cannot be synced causes a std::system_error.
+// Writes files so that after a power failure they are either complete or do not exist. If a directory cannot be
+// synced, a function that creates throws std::system_error, and one that has replaced a file only prints a warning.
 #pragma once
 
 #include <filesystem>

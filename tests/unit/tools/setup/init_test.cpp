@@ -67,6 +67,12 @@ TEST(Init, TakesHostsAsPeopleWriteThem) {
     EXPECT_EQ(nodes_of(config_of(init("--hosts '[fd00::1]:7101,[fd00::2]:7101'"))), fd00);
 }
 
+TEST(Init, TakesNoFileForAHost) {
+    const Outcome outcome = init("--hosts a,b,c mesh.toml");
+    EXPECT_EQ(outcome.out, "");
+    EXPECT_NE(outcome.err.find("names a file, not a host: with `init` write `> mesh.toml`"), std::string::npos);
+}
+
 TEST(Init, SaysHowToNameHostsThatDifferInTheirDomain) {
     EXPECT_EQ(init("--hosts db.de.example,db.eu.example").err,
               "bellwether init: two nodes would have the name \"db\": choose their names yourself, as in "
