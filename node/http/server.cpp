@@ -15,7 +15,10 @@
 namespace bellwether::node {
 namespace {
 
-constexpr std::size_t connection_memory = 16'384;  // For the headers of a request.
+// For the headers of a request. Cookies count twice, and a login proxy in front of a port sends large ones. Each of the
+// many sessions on the Unix socket keeps all its memory, so they get less.
+constexpr std::size_t memory_on_port = 32'768;
+constexpr std::size_t memory_on_socket = 16'384;
 constexpr std::size_t block = 4096;
 
 std::string in_lower_case(const char* text) {
@@ -253,14 +256,15 @@ void HttpServer::serve(Descriptor listener, bool is_local) {
     added.is_local = is_local;
     const ino_t socket = inode_of(listener.get());
     // Not epoll: after a batch of exactly 128 events, libmicrohttpd waits for another one before it serves any.
-    added.daemon = MHD_start_daemon(
-        MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0, nullptr, nullptr,
-        &OnHttpThread<Callbacks::on_request>::call, &added, MHD_OPTION_LISTEN_SOCKET, listener.get(),
-        MHD_OPTION_NOTIFY_CONNECTION, &OnHttpThread<Callbacks::on_connection>::call, &added,
-        MHD_OPTION_NOTIFY_COMPLETED, &OnHttpThread<Callbacks::on_end>::call, &added, MHD_OPTION_CONNECTION_TIMEOUT,
-        static_cast<unsigned>(silence_.count()), MHD_OPTION_CONNECTION_LIMIT,
-        static_cast<unsigned>(2 * max_http_connections), MHD_OPTION_CONNECTION_MEMORY_LIMIT, connection_memory,
-        MHD_OPTION_UNESCAPE_CALLBACK, &unescape_unless_nul, nullptr, MHD_OPTION_END);
+    added.daemon =
+        MHD_start_daemon(MHD_USE_POLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0, nullptr, nullptr,
+                         &OnHttpThread<Callbacks::on_request>::call, &added, MHD_OPTION_LISTEN_SOCKET, listener.get(),
+                         MHD_OPTION_NOTIFY_CONNECTION, &OnHttpThread<Callbacks::on_connection>::call, &added,
+                         MHD_OPTION_NOTIFY_COMPLETED, &OnHttpThread<Callbacks::on_end>::call, &added,
+                         MHD_OPTION_CONNECTION_TIMEOUT, static_cast<unsigned>(silence_.count()),
+                         MHD_OPTION_CONNECTION_LIMIT, static_cast<unsigned>(2 * max_http_connections),
+                         MHD_OPTION_CONNECTION_MEMORY_LIMIT, is_local ? memory_on_socket : memory_on_port,
+                         MHD_OPTION_UNESCAPE_CALLBACK, &unescape_unless_nul, nullptr, MHD_OPTION_END);
     if (added.daemon == nullptr) {
         listeners_.pop_back();
         // libmicrohttpd has closed the socket if it lacked a thread, but not if it lacked a descriptor.

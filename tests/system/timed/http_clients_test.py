@@ -24,6 +24,11 @@ class Requests(harness.TestCase):
         a.restart(file=a.file.read_text().replace("leader_pool", "*"))
         self.assertEqual(ask("b.example.org").status, 200)
 
+    def test_the_port_takes_the_large_cookies_of_a_login_proxy(self):
+        [a] = self.mesh("a", http=True)
+        for size, status in (7900, 200), (12000, 200), (24000, 431):
+            self.assertEqual(request(a.http_port, "/live", headers={"Cookie": "login=" + size * "x"}).status, status)
+
     def test_exactly_128_requests_at_once_are_answered(self):
         [a] = self.mesh("a", http=True)
         clients = [self.connect(a) for _ in range(128)]
