@@ -7,9 +7,7 @@
 #include <system_error>
 #include <utility>
 
-#include <netdb.h>
-#include <sys/socket.h>
-
+#include "node/config/host_names.hpp"
 #include "node/config/values.hpp"
 #include "node/os/mailbox.hpp"
 #include "node/os/thread.hpp"
@@ -29,23 +27,6 @@ struct Question {
     Clock::time_point due;
     bool is_asked = false;  // A thread is looking it up now.
 };
-
-std::vector<std::string> ask_system(const std::string& host) {
-    addrinfo hints{};
-    hints.ai_socktype = SOCK_STREAM;
-    hints.ai_flags = AI_ADDRCONFIG;
-    addrinfo* list = nullptr;
-    if (getaddrinfo(host.c_str(), nullptr, &hints, &list) != 0) return {};
-    std::vector<std::string> addresses;
-    for (const addrinfo* entry = list; entry != nullptr; entry = entry->ai_next) {
-        char text[NI_MAXHOST] = {};
-        if (getnameinfo(entry->ai_addr, entry->ai_addrlen, text, sizeof(text), nullptr, 0, NI_NUMERICHOST) == 0) {
-            addresses.emplace_back(text);
-        }
-    }
-    freeaddrinfo(list);
-    return addresses;
-}
 
 }  // namespace
 
@@ -125,7 +106,7 @@ std::optional<Asker> Resolver::Shared::wait_for_due(std::unique_lock<std::mutex>
     return next;
 }
 
-Resolver::Resolver() : Resolver{ask_system, system_retry} {}
+Resolver::Resolver() : Resolver{addresses_of_name, system_retry} {}
 
 Resolver::Resolver(Lookup lookup, std::chrono::milliseconds retry)
     : shared_{std::make_shared<Shared>(std::move(lookup), retry)} {

@@ -3,14 +3,11 @@
 #include <cerrno>
 #include <csignal>
 #include <filesystem>
-#include <memory>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
 
 #include <fcntl.h>
-#include <ifaddrs.h>
-#include <net/if.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <poll.h>
@@ -20,6 +17,7 @@
 
 #include <spdlog/spdlog.h>
 
+#include "node/config/host_names.hpp"
 #include "node/config/socket_address.hpp"
 
 namespace bellwether::node {
@@ -42,22 +40,10 @@ std::string reason_of(int error, const Endpoint& endpoint) {
     }
 }
 
-// Whether the host has an IPv4 address other than loopback.
-bool has_ipv4() {
-    ifaddrs* first = nullptr;
-    if (::getifaddrs(&first) != 0) return true;
-    const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> all{first, ::freeifaddrs};
-    for (const ifaddrs* each = first; each != nullptr; each = each->ifa_next) {
-        if (each->ifa_addr != nullptr && each->ifa_addr->sa_family == AF_INET && (each->ifa_flags & IFF_LOOPBACK) == 0)
-            return true;
-    }
-    return false;
-}
-
 // Returns an empty descriptor and sets `errno` if it fails.
 Descriptor listen_on(const Endpoint& endpoint, std::chrono::milliseconds retransmit) {
     // On a host with IPv6 addresses only, "0.0.0.0" must mean all of these, or no peer could connect.
-    if (endpoint.host == "0.0.0.0" && !has_ipv4()) {
+    if (endpoint.host == "0.0.0.0" && !host_has_ipv4()) {
         if (Descriptor port = listen_on({"::", endpoint.port}, retransmit)) return port;
     }
     const SocketAddress address = socket_address(endpoint, SOCK_STREAM);

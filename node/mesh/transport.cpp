@@ -5,11 +5,13 @@
 #include <exception>
 #include <map>
 #include <stdexcept>
+#include <string>
 #include <utility>
 #include <variant>
 
 #include <spdlog/spdlog.h>
 
+#include "node/config/host_names.hpp"
 #include "node/config/setup.hpp"
 #include "node/guard/connection_limiter.hpp"
 #include "node/guard/curve_keyring.hpp"
@@ -33,6 +35,32 @@ constexpr std::chrono::milliseconds time_between_questions{100};  // To any peer
 
 }  // namespace
 
+// Warns if the peers look for this node at IPv6 addresses, while it listens only on IPv4.
+class OwnNames {
+public:
+    OwnNames(Resolver& resolver, NodeConfig self) : resolver_{resolver}, self_{std::move(self)} {
+        for (const std::string& name : names_that_need_ipv4(self_)) {
+            const Asker asker = resolver_.new_asker();
+            unresolved_.emplace(asker, name);
+            resolver_.watch(asker, name);
+        }
+    }
+
+    void resolved(const Resolved& answer) {
+        const auto found = unresolved_.find(answer.asker);
+        if (found == unresolved_.end()) return;
+        const std::string warning = warning_of_ipv6(self_, found->second, answer.addresses);
+        if (!warning.empty()) spdlog::warn("{}", warning);
+        resolver_.rest(answer.asker);
+        unresolved_.erase(found);
+    }
+
+private:
+    Resolver& resolver_;
+    NodeConfig self_;
+    std::map<Asker, std::string> unresolved_;
+};
+
 class Transport::Impl {
 public:
     Impl(zmq::context_t& context, const Config& config, const NodeConfig& self, const KeyPair* own,
@@ -42,6 +70,7 @@ public:
           keys_{config, self},
           own_key_{own == nullptr ? "" : own->public_key},
           codec_{config.cluster},
+          own_names_{resolver_, self},
           workers_{config, waits},
           notes_{self.id, life, config.safety_settings()},
           next_questions_{life == protocol::Incarnation{} ? protocol::never : protocol::Time{}} {
@@ -67,6 +96,7 @@ public:
 
     void receive() {
         for (const Resolved& answer : resolver_.take()) {
+            own_names_.resolved(answer);
             for (auto& [id, link] : links_) link.resolved(answer);
         }
         if (publisher_ && publisher_->receive()) more_ = true;
@@ -259,6 +289,7 @@ private:
     std::string own_key_;  // The public key of this node; empty without encryption.
     protocol::Codec codec_;
     Resolver resolver_;
+    OwnNames own_names_;
     std::optional<ZapHandler> zap_handler_;  // For encrypted listeners. Must start before them and end after them.
     std::optional<HeartbeatPublisher> publisher_;  // Voters only.
     std::optional<VoteListener> listener_;         // Voters only.

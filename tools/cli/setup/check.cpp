@@ -7,11 +7,13 @@
 #include <chrono>
 #include <cstddef>
 #include <filesystem>
+#include <future>
 #include <iostream>
 #include <memory>
 #include <optional>
 #include <string>
 #include <system_error>
+#include <thread>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -21,6 +23,7 @@
 #include "client/access.hpp"
 #include "client/locate.hpp"
 #include "node/config/config.hpp"
+#include "node/config/host_names.hpp"
 #include "node/config/known_ids.hpp"
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
@@ -214,6 +217,29 @@ void warn_of_large_heartbeats(node::Config& config) {
     }
 }
 
+// A lookup cannot be interrupted, so each has a thread. A name server that does not answer then costs only a second.
+void warn_of_ipv6_names(node::Config& config) {
+    std::vector<std::future<std::string>> answers;
+    for (const node::NodeConfig& each : config.nodes) {
+        for (const std::string& name : node::names_that_need_ipv4(each)) {
+            std::packaged_task<std::string()> lookup{
+                [each, name] { return node::warning_of_ipv6(each, name, node::addresses_of_name(name)); }};
+            std::future<std::string> answer = lookup.get_future();
+            try {
+                std::thread{std::move(lookup)}.detach();
+            } catch (const std::system_error&) {
+                continue;  // A host without a free thread can still check the file.
+            }
+            answers.push_back(std::move(answer));
+        }
+    }
+    const auto give_up_at = std::chrono::steady_clock::now() + std::chrono::seconds{1};
+    for (std::future<std::string>& answer : answers) {
+        if (answer.wait_until(give_up_at) != std::future_status::ready) continue;
+        if (const std::string warning = answer.get(); !warning.empty()) node::report(config.warnings, {}, warning);
+    }
+}
+
 void warn_of_workers_file(node::Config& config) {
     if (!config.workers || !is_workers_file_outdated(config)) return;
     node::report(
@@ -329,6 +355,7 @@ int run_check(const CheckOptions& options) {
     if (config.is_for_workers) return check_for_workers(options, config);
     warn_of_disk(config, options.state_dir);
     warn_of_large_heartbeats(config);
+    warn_of_ipv6_names(config);
     warn_of_workers_file(config);
     const auto mesh = running_mesh(config, options.run_dir);
     if (const auto warning = mesh ? node::warning_of_two_meshes(config, *mesh) : std::nullopt)
