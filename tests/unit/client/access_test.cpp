@@ -29,15 +29,14 @@ protected:
 
 TEST_F(Access, NamesTheClosedDirectoryWhomItIsOpenToAndWhatWouldBeRight) {
     if (::getpwuid(::geteuid()) == nullptr) GTEST_SKIP() << "this user has no name";
-    EXPECT_THAT(why_at_mode(0750),
-                AllOf(HasSubstr("Permission denied: " + directory_.path().string() + " is open to its owner " +
-                                ::getpwuid(::geteuid())->pw_name + " and the group "),
-                      HasSubstr("run this as one of them"), HasSubstr("group in [local]")));
+    EXPECT_THAT(
+        why_at_mode(0750),
+        AllOf(HasSubstr("Permission denied: " + directory_.path().string() + " is open to its owner " +
+                        ::getpwuid(::geteuid())->pw_name + " and the group "),
+              HasSubstr("run this as one of them"), HasSubstr(::getegid() == 0 ? "all present users" : "usermod -aG")));
 }
 
-TEST_F(Access, SaysNothingOfAGroupThatMayNotEnterEither) {
-    EXPECT_THAT(why_at_mode(0700), Not(HasSubstr("and the group")));
-}
+TEST_F(Access, SaysNothingOfAGroupThatMayNotEnterEither) { EXPECT_THAT(why_at_mode(0700), Not(HasSubstr("group"))); }
 
 }  // namespace
 }  // namespace bellwether::client

@@ -45,9 +45,9 @@ TEST_F(CommandAccessOfANode, AreNamedToWhomIsNoneOfThem) {
         access.objection_to(stranger).text,
         testing::StartsWith(
             "user 1000 may only watch this node; commands and sessions are for root, user 107 and the group ops: run "
-            "this as one of them, or let group in [local] of the configuration name a group of yours. For that "
-            "setting, run `bellwether drain`"));
-    EXPECT_THAT((CommandAccess{0, 0, ""}.objection_to(stranger).text), HasSubstr("are for root and the group 0: "));
+            "this as one of them, or add this user to that group"));
+    EXPECT_THAT((CommandAccess{0, 0, ""}.objection_to(stranger).text),
+                HasSubstr("are for root and the group 0: run this as one of them, or set group in [local]"));
 }
 
 }  // namespace
