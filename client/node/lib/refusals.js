@@ -1,4 +1,5 @@
 // The names, periods and metadata that every daemon refuses, so that the fake node refuses them, too.
+/* global BigInt */
 'use strict';
 
 const NAME_RULE = 'the name of an election has 1 to 64 of [a-zA-Z0-9_-]';
