@@ -94,7 +94,7 @@ class Session:
     """One thread reads its lines. Any thread may report."""
 
     def __init__(self, node: Path, asked: Request, timeout: float, waits_since: float) -> None:
-        """Waits for the first line, so that each session knows its secret."""
+        """Waits for `joined` or a refusal, so that each session knows its secret."""
         self.token = 0  # The newest: the daemon grants another one if the work is slow to stop.
         self.is_lost = False
         self._is_job = "once_per" in asked.wishes
@@ -109,7 +109,8 @@ class Session:
         with contextlib.ExitStack() as on_error:
             on_error.enter_context(self.stream)
             try:
-                first = self.stream.message(answer_by - _platform.now())
+                while (first := self.stream.message(answer_by - _platform.now()))["event"] == "alive":
+                    pass
             except socket.timeout:
                 raise ConnectionError("the daemon does not answer") from None
             on_error.pop_all()
