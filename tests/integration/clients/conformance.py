@@ -46,7 +46,7 @@ class Conformance(Once, Reports, Shards, Shortage, Stuck):
         return self.project("from-clone", self.readme("sh")[0])
 
     def services(self):
-        return [self.program(self.project("service", self.from_archive), self.samples()[0])]
+        return [self.program(self.project(self._testMethodName, self.from_archive), self.samples()[0])]
 
     def leading(self, *words):
         node = self.enterContext(Node())

@@ -11,18 +11,20 @@ HERE = Path(__file__).resolve().parent
 
 
 class Programs:
+    sources, java_class = HERE, "Program"
+
     def __init__(self, folder, release=None):
         harness.need("git", "go", "node", "javac")
         self._run = (harness.release(release) if release else harness.BIN) / "bellwether"
         root = harness.plain(ROOT)
         shell(f"git -C {root} archive {release} client | tar -x" if release else f"ln -s {root}/client .", folder)
-        shell(f"""cp {harness.plain(HERE)}/program.* .
+        shell(f"""cp {harness.plain(self.sources)}/program.* .
                   ln -s client/python/bellwether .
                   mkdir node_modules; ln -s ../client/node node_modules/bellwether-client
                   go mod init program; go mod edit -require bellwether@v0.0.0 -replace bellwether=./client/go
                   go build""", folder)
         library = "client/java/src/main/java/bellwether/**/*.java"
-        java.javac("-d", folder / "classes", HERE / "Program.java", *ROOT.glob(library))
+        java.javac("-d", folder / "classes", self.sources / f"{self.java_class}.java", *ROOT.glob(library))
         if release:  # The program names a newer option, which the JVM looks for only when it is used.
             java.javac("-d", folder / "classes", *folder.glob(library))
         self._commands = {
@@ -31,7 +33,7 @@ class Programs:
             "asyncio": [PYTHON, folder / "program.py", "asyncio"],
             "Go": [folder / "program"],
             "Node": ["node", folder / "program.js"],
-            "Java": [*java.JAVA, "-cp", folder / "classes", "Program"],
+            "Java": [*java.JAVA, "-cp", folder / "classes", self.java_class],
         }
 
     def command(self, way, variables):

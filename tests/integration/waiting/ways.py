@@ -1,0 +1,36 @@
+"""Builds the program of each way to wait, with the packages of this checkout or of a release."""
+
+from pathlib import Path
+from unittest import SkipTest
+
+import harness
+from harness import BIN, PYTHON, ROOT
+from integration.ends import ways
+
+PACKAGES = ("Python", "asyncio", "Go", "Node", "Java")
+WAYS = ("run", *PACKAGES, "C", "HTTP")
+# `run` ends with status 124 after --wait.
+LOOP = 'while :; do "$@"; [ $? = 124 ] || exit; echo "timeout: "; done'
+
+
+class Programs(ways.Programs):
+    sources, java_class = Path(__file__).resolve().parent, "Waiter"
+
+    def __init__(self, folder, release=None):
+        super().__init__(folder, release)
+        self._commands |= {"C": [folder / "waiter"], "HTTP": [PYTHON, folder / "program.py", "http"]}
+
+    def build_c(self):
+        harness.need("cc")
+        if not (BIN.parent / "libbellwether.so").exists():
+            raise SkipTest("libbellwether.so is not in the folder above the programs")
+        harness.run("cc", "-I", ROOT / "client", "-o", *self._commands["C"], self.sources / "waiter.c",
+                    "-L", BIN.parent, f"-Wl,-rpath,{BIN.parent}", "-lbellwether")
+
+    def command(self, way, variables):
+        if way != "run":
+            return self._commands[way]
+        kind = {"service": [], "job": ["--once-per", "1d"], "set": ["--shards", "1"]}[variables["KIND"]]
+        wait = ["--wait", f"{1000 * float(variables['TIMEOUT']):.0f}ms"] if "TIMEOUT" in variables else []
+        line = [self._run, "run", "--election", variables["ELECTION"], *kind, *wait, "--", "echo", "begins"]
+        return ["sh", "-c", LOOP, "sh", *line] if "LOOP" in variables else line
