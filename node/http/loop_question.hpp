@@ -34,7 +34,13 @@ public:
         if (!asked_at_) {
             asked_at_ = now;
             lock.unlock();
-            ask();
+            try {
+                ask();
+            } catch (...) {
+                lock.lock();
+                close();  // No answer will come, so the next request must ask again.
+                throw;
+            }
         }
         return pause;
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "node/guard/send_parts.hpp"
 #include "protocol/base/params.hpp"
 
 namespace bellwether::node {
@@ -180,9 +181,8 @@ void Announcer::send_view(const State& state) {
 }
 
 void Announcer::send(const std::string& topic, const protocol::Frame& frame) {
-    // Never waits: a subscriber that reads too slowly misses messages.
-    (void)socket_.send(zmq::buffer(topic), zmq::send_flags::sndmore | zmq::send_flags::dontwait);
-    (void)socket_.send(zmq::buffer(frame), zmq::send_flags::dontwait);
+    // A subscriber that reads too slowly misses messages, and all do when memory has run out. Each is repeated.
+    (void)send_copies(socket_, {zmq::buffer(topic), zmq::buffer(frame)});
     reader_.touch();
 }
 

@@ -34,6 +34,14 @@ protocol::Frame status_or_refusal(std::uint64_t request, const protocol::Status&
     return frame;
 }
 
+// These are sent once, and the process waits for them. Without one, its session would lead and do no work, or work on
+// after it was asked to stop. The other messages come again, or the process can do without them.
+bool is_needed_by_session(const protocol::session::FromNode& message) {
+    namespace session = protocol::session;
+    return std::holds_alternative<session::Joined>(message) || std::holds_alternative<session::HeldProcess>(message) ||
+           std::holds_alternative<session::Granted>(message) || std::holds_alternative<session::Revoke>(message);
+}
+
 }  // namespace
 
 ControlServer::ControlServer(zmq::context_t& context, Refusals& refusals, CommandAccess access,
@@ -100,7 +108,8 @@ void ControlServer::flush() {
 }
 
 void ControlServer::tell(std::uint64_t caller, const protocol::session::FromNode& message) {
-    socket_.reply(caller, protocol::session::encode(message, incarnation_));
+    const protocol::Frame frame = protocol::session::encode(message, incarnation_);
+    is_needed_by_session(message) ? socket_.send_needed(caller, frame) : socket_.reply(caller, frame);
 }
 
 void ControlServer::perform(const protocol::Answer& answer) {

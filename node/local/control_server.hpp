@@ -55,6 +55,7 @@ private:
     void serve(const ControlSocket::Spoken& spoken);
     void serve(const ControlSocket::Listed& listed);
     void serve(const ControlSocket::Closed& closed) { sessions_.lose({Interface::control, closed.caller}); }
+    void serve(const ControlSocket::Dropped& dropped) { sessions_.dismiss({Interface::control, dropped.caller}); }
     void ask_for_status();
 
     const protocol::Incarnation incarnation_;

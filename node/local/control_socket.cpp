@@ -2,13 +2,13 @@
 
 #include <algorithm>
 #include <array>
-#include <cerrno>
 #include <utility>
 #include <vector>
 
 #include <poll.h>
 
 #include "node/guard/routing_id.hpp"
+#include "node/guard/send_parts.hpp"
 #include "protocol/local/session_codec.hpp"
 
 namespace bellwether::node {
@@ -27,6 +27,10 @@ constexpr const char* wrong_form =
 
 // The number of a caller is its routing id and this bit for a REQ, whose messages begin with an empty part.
 constexpr std::uint64_t asked_as_req = std::uint64_t{1} << 32U;
+
+Sent send_to_client(zmq::socket_t& socket, zmq::const_buffer id, bool is_req, const protocol::Frame& frame) {
+    return is_req ? send_copies(socket, {id, {}, zmq::buffer(frame)}) : send_copies(socket, {id, zmq::buffer(frame)});
+}
 
 }  // namespace
 
@@ -51,6 +55,7 @@ bool ControlSocket::receive() {
         const Read read = reader_.read(parts_, count);
         if (read == Read::nothing) {
             for (const std::uint64_t caller : std::exchange(closed_, {})) heard_.emplace_back(Closed{caller});
+            for (const std::uint64_t caller : std::exchange(dropped_, {})) heard_.emplace_back(Dropped{caller});
             return false;
         }
         if (read == Read::message) take(count);
@@ -86,7 +91,6 @@ void ControlSocket::take(std::size_t count) {
 
 // Answers a client that has set a routing id of its own, which cannot be expressed as one of our numbers.
 void ControlSocket::explain_form(std::size_t count) {
-    constexpr auto more = zmq::send_flags::sndmore | zmq::send_flags::dontwait;
     const zmq::message_t& payload = parts_[count - 1];
     const auto decoded = protocol::decode_request({payload.data<std::byte>(), payload.size()});
     const std::uint64_t asked =
@@ -94,13 +98,7 @@ void ControlSocket::explain_form(std::size_t count) {
     const protocol::Frame frame =
         protocol::encode_reply({.id = asked, .done = false, .reason = "bad_request", .text = wrong_form});
     reader_.touch();
-    try {
-        if (!socket_.send(parts_.front(), more)) return;
-        if (count == 3) (void)socket_.send(zmq::message_t{}, more);
-        (void)socket_.send(zmq::buffer(frame), zmq::send_flags::dontwait);
-    } catch (const zmq::error_t&) {
-        // The client has disconnected.
-    }
+    (void)send_to_client(socket_, {parts_.front().data(), parts_.front().size()}, count == 3, frame);
 }
 
 // Only the first message of a session needs permission, because the others have no effect without a session.
@@ -172,19 +170,19 @@ void ControlSocket::reply(std::uint64_t caller, const protocol::Frame& frame) {
     if (!send(caller, frame)) refusals_.count("replies_dropped");
 }
 
+void ControlSocket::send_needed(std::uint64_t caller, const protocol::Frame& frame) {
+    if (send(caller, frame)) return;
+    refusals_.count("replies_dropped");
+    dropped_.insert(caller);
+}
+
 bool ControlSocket::send(std::uint64_t caller, const protocol::Frame& frame) {
-    constexpr auto now = zmq::send_flags::dontwait;
     const RoutingId id = unpack_routing_id(static_cast<std::uint32_t>(caller));
     reader_.touch();
-    try {
-        if (!socket_.send(zmq::buffer(id), zmq::send_flags::sndmore | now)) return false;
-        if ((caller & asked_as_req) != 0) (void)socket_.send(zmq::message_t{}, zmq::send_flags::sndmore | now);
-        return socket_.send(zmq::buffer(frame), now).has_value();
-    } catch (const zmq::error_t& failure) {
-        // A ROUTER has no other way to tell of the end of a connection.
-        if (failure.num() == EHOSTUNREACH && closed_.size() < max_local_connections) closed_.insert(caller);
-        return false;
-    }
+    const Sent sent = send_to_client(socket_, zmq::buffer(id), (caller & asked_as_req) != 0, frame);
+    // A ROUTER has no other way to tell of the end of a connection.
+    if (sent == Sent::no_connection && closed_.size() < max_local_connections) closed_.insert(caller);
+    return sent == Sent::whole;
 }
 
 }  // namespace bellwether::node

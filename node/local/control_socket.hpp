@@ -65,7 +65,11 @@ public:
     struct Closed {
         std::uint64_t caller{};
     };
-    using Heard = std::variant<Asked, Spoken, Listed, Closed>;
+    // send_needed() has failed. This comes after the messages that have arrived, and after Closed.
+    struct Dropped {
+        std::uint64_t caller{};
+    };
+    using Heard = std::variant<Asked, Spoken, Listed, Closed, Dropped>;
     using Sink = std::function<void(Heard&&)>;
     // The connection of a session has ended, and ZeroMQ has not read all of it yet.
     [[nodiscard]] bool has_last_words_on_their_way();
@@ -73,7 +77,9 @@ public:
 
     // Uses the form in which the client has asked.
     void reply(std::uint64_t caller, const protocol::Frame& frame);
-    // The same, but the caller handles a failure: the connection is closed, or its queue is full.
+    // The same for a frame without which a session cannot go on. A failure is delivered as Dropped.
+    void send_needed(std::uint64_t caller, const protocol::Frame& frame);
+    // The same, but the caller handles a failure: the connection is closed, its queue is full, or memory has run out.
     [[nodiscard]] bool send(std::uint64_t caller, const protocol::Frame& frame);
 
 private:
@@ -95,6 +101,7 @@ private:
     std::array<zmq::message_t, 3> parts_;
     std::vector<Heard> heard_;
     std::set<std::uint64_t> closed_;  // Their last messages may still wait in the socket.
+    std::set<std::uint64_t> dropped_;
     std::map<int, std::uint32_t> session_connections_;  // The pid at each descriptor. Some may be closed by now.
 };
 

@@ -2,6 +2,7 @@
 
 #include "node/guard/connection_ends.hpp"
 #include "node/guard/routing_id.hpp"
+#include "node/guard/send_parts.hpp"
 #include "node/mesh/peer_link.hpp"
 
 namespace bellwether::node {
@@ -128,12 +129,7 @@ bool VoteListener::is_from_a_peer(const protocol::Message& message, const zmq::m
 bool VoteListener::send(protocol::Route route, std::span<const std::byte> frame) {
     const RoutingId id = unpack_routing_id(static_cast<std::uint32_t>(route.value));
     reader_.touch();
-    try {
-        if (!socket_.send(zmq::buffer(id), zmq::send_flags::sndmore | zmq::send_flags::dontwait)) return false;
-        return socket_.send(zmq::buffer(frame.data(), frame.size()), zmq::send_flags::dontwait).has_value();
-    } catch (const zmq::error_t&) {
-        return false;  // ROUTER_MANDATORY reports this error if the connection no longer exists.
-    }
+    return send_copies(socket_, {zmq::buffer(id), zmq::buffer(frame.data(), frame.size())}) == Sent::whole;
 }
 
 }  // namespace bellwether::node

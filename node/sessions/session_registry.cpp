@@ -27,6 +27,10 @@ constexpr auto hearsay_text =
     "another process has said that this one has stopped, without the secret of the session: the next leader waits for "
     "the last deadline";
 
+constexpr auto dropped_text =
+    "the daemon has ended this session, because it could not send a message to it: memory had run out, or the process "
+    "did not read; campaign again";
+
 // Less than 2^53, because some languages cannot represent larger integers exactly.
 std::uint64_t nonce() {
     std::uint64_t number = 0;
@@ -393,6 +397,10 @@ void SessionRegistry::announce(const protocol::Announcement& announcement) {
 }
 
 // --- Words ---
+
+void SessionRegistry::dismiss(Caller caller) {
+    if (of_caller_.contains(caller)) expel(caller, "unknown", dropped_text);
+}
 
 void SessionRegistry::expel(Caller caller, std::string reason, std::string text) {
     refuse(caller, std::move(reason), std::move(text));

@@ -69,6 +69,8 @@ public:
 
     // The connection has ended.
     void lose(Caller caller) { part_from(caller, protocol::SessionLost::Why::closed); }
+    // A message that its session needs was dropped. The session ends, and the next leader waits for its last deadline.
+    void dismiss(Caller caller);
 
     // When the descriptor is readable, call take_dead(). It reports processes that have ended and kills those that
     // worked for them. Before that it calls `hear_last_words`, because a process may end right after its report.

@@ -1,10 +1,12 @@
 #include "node/workers/port_socket.hpp"
 
+#include <array>
 #include <system_error>
 #include <utility>
 
 #include "node/guard/curve.hpp"
 #include "node/guard/routing_id.hpp"
+#include "node/guard/send_parts.hpp"
 #include "protocol/wire/codec.hpp"
 
 namespace bellwether::node {
@@ -94,14 +96,9 @@ void PortSocket::admit(const std::vector<std::string>& public_keys) {
 bool PortSocket::send(std::uint32_t routing_id, std::span<const std::byte> frame, const Unsent& unsent) {
     if (*unsent > max_unsent_bytes) return false;
     const RoutingId id = unpack_routing_id(routing_id);
-    zmq::message_t message = counted_message(frame, unsent);
+    std::array parts{zmq::message_t{id.data(), id.size()}, counted_message(frame, unsent)};
     reader_.touch();
-    try {
-        if (!socket_.send(zmq::buffer(id), zmq::send_flags::sndmore | zmq::send_flags::dontwait)) return false;
-        return socket_.send(message, zmq::send_flags::dontwait).has_value();
-    } catch (const zmq::error_t&) {
-        return false;  // ROUTER_MANDATORY reports this error if the connection no longer exists.
-    }
+    return send_parts(socket_, parts) == Sent::whole;
 }
 
 }  // namespace bellwether::node

@@ -85,7 +85,8 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         case Cause::session_closed: return "the connection of " + process + " closed";
         case Cause::session_dismissed:
             return "the daemon ended the session of " + process +
-                   ", because another process reported it as stopped, or it sent a bad request";
+                   ", because another process reported it as stopped, it sent a bad request, or a message to it was "
+                   "lost";
         case Cause::cut_off:
             if (!circumstances.was_worker) return cut_off(node, circumstances.lost);
             return "the worker " + node +
