@@ -51,6 +51,8 @@ protocol::LastTokens require_last_tokens(const std::filesystem::path& state_dire
             protocol::Token& highest = tokens[account.election];
             if (term_of(token) < protocol::max_term) highest = std::max(highest, token);
         }
+    } catch (const DatabaseLacksMemory&) {
+        throw;
     } catch (const DatabaseError& error) {
         if (!error.is_damage()) {
             throw std::runtime_error{fmt::format("{}: the node stops, because tokens may fall without this history. {}",
@@ -208,6 +210,8 @@ Loop::End Daemon::run_loop() {
         const bool was_told = end != Loop::End::outlived;
         history_.end({was_told ? protocol::Cause::shutdown : protocol::Cause::unknown, ""});
         return end;
+    } catch (const DatabaseLacksMemory&) {
+        throw;  // The disk has not failed.
     } catch (const DatabaseError& failure) {
         history_.end({protocol::Cause::disk_failed, failure.what()});
         throw;

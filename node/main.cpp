@@ -12,6 +12,7 @@
 #include <iostream>
 #include <map>
 #include <memory>
+#include <new>
 #include <optional>
 #include <sstream>
 #include <string>
@@ -53,6 +54,9 @@ namespace {
 
 using namespace bellwether;
 using namespace bellwether::node;
+
+constexpr const char* advice_on_memory =
+    "the node stops, and keeps its files. Free some memory, or raise the limit of the daemon (MemoryMax=, ulimit -v)";
 
 struct Options {
     std::filesystem::path config;
@@ -235,6 +239,12 @@ ExitStatus run_daemon(const Options& options, const Config& config, const std::f
     } catch (const WrongCall& error) {
         spdlog::error("{}", error.what());
         return ExitStatus::wrong_call;
+    } catch (const DatabaseLacksMemory& failure) {
+        spdlog::error("{}: {}", failure.what(), advice_on_memory);
+        return ExitStatus::failure;
+    } catch (const std::bad_alloc&) {
+        spdlog::error("out of memory: {}", advice_on_memory);
+        return ExitStatus::failure;
     } catch (const DatabaseError& failure) {
         spdlog::error("{}: the node stops, because it may only vote if it can store its votes. {}", failure.what(),
                       if_unreadable());

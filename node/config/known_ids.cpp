@@ -27,9 +27,11 @@ Endpoint next_endpoint(std::istream& words) {
 KnownIds KnownIds::read(const std::filesystem::path& state) {
     KnownIds known;
     std::istringstream file{read_if_present(state / file_name)};
+    file.exceptions(std::ios::badbit);  // Else a lack of memory would look like the end of the text.
     if (!(file >> known.own.value)) return {};
     for (std::string line; std::getline(file, line);) {
         std::istringstream words{line};
+        words.exceptions(std::ios::badbit);
         NodeConfig node;
         if (!(words >> node.id.value >> node.name) || !is_name(node.name, max_node_name)) continue;
         node.heartbeat = next_endpoint(words);
@@ -42,6 +44,7 @@ KnownIds KnownIds::read(const std::filesystem::path& state) {
 
 std::string KnownIds::text() const {
     std::ostringstream out;
+    out.exceptions(std::ios::badbit);  // Else a lack of memory would cut the text short.
     out << own.value << '\n';
     for (const NodeConfig& node : nodes) {
         out << node.id.value << ' ' << node.name;

@@ -99,7 +99,10 @@ Archive::Archive(const std::filesystem::path& file, protocol::Setup setup, proto
 
 Archive::~Archive() { log_waiting(); }
 
+// Call this in the handler of `error`. A lack of memory at the start ends the daemon, so that the next one has the
+// file.
 void Archive::lose_file(const DatabaseError& error) {
+    if (!has_started_ && dynamic_cast<const DatabaseLacksMemory*>(&error) != nullptr) throw;
     if (!std::exchange(is_in_memory_, true)) {
         spdlog::warn("{}: the history of leaders is kept in memory only, until the daemon is restarted", error.what());
     }
@@ -340,6 +343,7 @@ void Archive::show_shard_events() {
 }
 
 Time Archive::keep_deadlines(Time now) {
+    has_started_ = true;
     if (ask_at_ <= now) ask(now, reachable_);
     if (questions_.empty() || give_up_at_ <= now) {
         questions_.clear();

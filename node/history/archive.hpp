@@ -96,6 +96,7 @@ private:
     RecentChanges& shown_;
     const Interfaces interfaces_;
     std::optional<AccountFile> file_;
+    bool has_started_ = false;
     bool is_in_memory_ = false;
     std::uint64_t position_ = 0;  // Of the last own account.
 

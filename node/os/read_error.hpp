@@ -24,8 +24,8 @@ namespace bellwether::node {
 class ReadError : public std::runtime_error {
 public:
     ReadError(const std::filesystem::path& file, int error)
-        : std::runtime_error{file.string() + ": cannot be read: " + std::generic_category().message(error) + ". " +
-                             if_unreadable()},
+        : std::runtime_error{file.string() + ": cannot be read: " + std::generic_category().message(error) +
+                             (error == ENOMEM ? "" : ". " + if_unreadable())},
           error_{error} {}
 
     [[nodiscard]] int error() const { return error_; }
@@ -55,10 +55,10 @@ private:
     if (!opened && means_missing(errno)) return "";
     if (!opened) throw ReadError{file, errno};
     std::string text;
-    std::array<char, 4096> block{};
-    while (const ssize_t size = ::read(opened.get(), block.data(), block.size())) {
+    std::array<char, 4096> part{};
+    while (const ssize_t size = ::read(opened.get(), part.data(), part.size())) {
         if (size < 0) throw ReadError{file, errno};
-        text.append(block.data(), static_cast<std::size_t>(size));
+        text.append(part.data(), static_cast<std::size_t>(size));
     }
     return text;
 }

@@ -18,11 +18,18 @@ class DatabaseError : public std::runtime_error {
 public:
     DatabaseError(const std::string& sentence, bool damaged) : std::runtime_error(sentence), damaged_(damaged) {}
 
-    // Whether the content of the file is damaged. Otherwise the disk or its permissions are the reason.
+    // Whether the content of the file is damaged. Otherwise the disk, its permissions or memory are the reason.
     [[nodiscard]] bool is_damage() const { return damaged_; }
 
 private:
     bool damaged_;
+};
+
+// Nothing is known to be wrong with the file or its disk.
+class DatabaseLacksMemory : public DatabaseError {
+public:
+    explicit DatabaseLacksMemory(const std::filesystem::path& file)
+        : DatabaseError{file.string() + ": out of memory", false} {}
 };
 
 class Database {
@@ -43,8 +50,11 @@ public:
 
     [[nodiscard]] sqlite3* get() const { return handle_.get(); }
     [[noreturn]] void fail() const;  // Throws DatabaseError for the last error of SQLite.
-    // Throws DatabaseError for damage that SQLite has reported, or for the failed read that only looks like damage.
+    // Throws DatabaseError for damage that SQLite has reported, or for the failed read or allocation that only looks
+    // like damage.
     [[noreturn]] void fail_as_damaged(const std::string& what) const;
+    // Throws DatabaseLacksMemory if an allocation of SQLite has failed on this thread since the last such exception.
+    void require_memory() const;
 
 private:
     struct Close {

@@ -152,8 +152,10 @@ Finding finding_of(const Status& status, const Loss& loss) {
                     "find out what has stopped or blocked that process"};
         case LossKind::job_failed: return failed_job(loss, quoted_work(label_with_numbers(status, names)), when);
         case LossKind::job_died:
-            return {"job_died", "the work of " + which + " died " + how,
-                    "the log of that process, or of the kernel, says why"};
+            return {
+                "job_died", "the work of " + which + " died " + how,
+                "read the log of that process; if it ends without a word, memory may have run out: look for the OOM "
+                "killer in the log of the kernel (`dmesg`)"};
         case LossKind::grace_too_short:
             return {"grace_too_short", "the work of " + which + " overran its grace " + how,
                     remedy_for_short_grace(status, loss)};
