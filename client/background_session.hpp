@@ -19,6 +19,13 @@ class BackgroundSession {
 public:
     // Runs in the session's thread, for one event after another. Leadership is not extended while it runs, so it should
     // only pass the event on. It must not throw.
+    //
+    // That thread blocks all signals. A thread or child process that the callback starts inherits the mask, also
+    // through exec() and system(), and would not get SIGTERM. So a child needs these lines between fork() and exec():
+    //
+    //     sigset_t none;
+    //     sigemptyset(&none);
+    //     sigprocmask(SIG_SETMASK, &none, nullptr);
     using Callback = std::function<void(const SessionEvent&)>;
 
     // Throws what the constructor of Session throws.

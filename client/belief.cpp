@@ -19,7 +19,7 @@ bool is_older(const Announcement& a, const Announcement& b) {
 Belief::Effect Belief::hear(const Announcement& announcement, Time now) {
     if (last_ && is_older(announcement, *last_)) return Effect::outdated;
     const bool same = fresh_ && says_the_same(announcement, *last_);
-    last_ = announcement;
+    last_ = Announcement{announcement};  // An exception must not leave half of it.
     heard_ = now;
     fresh_ = true;
     // If the deadline of the announcement has already passed, expire() reports the change to "unknown".

@@ -94,16 +94,17 @@ bw_event event_of(const client::Lost& event, std::string& /*text*/) {
 bw_event event_of(const client::HeldProcess& event, std::string& /*text*/) {
     return {.kind = BW_HELD, .token = event.pid};
 }
-bw_event event_of(const client::Refused& event, std::string& text) {
-    text = event.text.empty() ? event.reason : event.text;
+// Without an allocation, because the event would be lost if that failed.
+bw_event event_of(client::Refused& event, std::string& text) {
+    text.swap(event.text.empty() ? event.reason : event.text);
     return {.kind = BW_REFUSED};
 }
-bw_event event_of(const client::Waiting& event, std::string& text) {
-    text = event.text;
+bw_event event_of(client::Waiting& event, std::string& text) {
+    text.swap(event.text);
     return {.kind = BW_WAITING};
 }
-bw_event event_of(const protocol::Announcement& event, std::string& text) {
-    text = event.leader;
+bw_event event_of(protocol::Announcement& event, std::string& text) {
+    text.swap(event.leader);
     return {.kind = BW_LEADER, .token = event.token.value};
 }
 
@@ -151,8 +152,8 @@ bw_event bw_session_next(bw_session* session, int timeout_ms) {
     bw_event event{};
     try {
         session->text.clear();
-        if (const auto next = session->session.next(span_of(timeout_ms))) {
-            event = std::visit([&](const auto& each) { return event_of(each, session->text); }, *next);
+        if (auto next = session->session.next(span_of(timeout_ms))) {
+            event = std::visit([&](auto& each) { return event_of(each, session->text); }, *next);
         }
         event.text = session->text.c_str();
     } catch (const std::exception&) {

@@ -1,6 +1,7 @@
 #include "client/connection.hpp"
 
 #include <cerrno>
+#include <utility>
 
 #include "client/uninterrupted.hpp"
 #include "protocol/base/run_directory.hpp"
@@ -27,17 +28,25 @@ Connection::Connection(zmq::context_t& context, const std::filesystem::path& run
 }
 
 void Connection::send(const protocol::Frame& frame) {
-    // A failure is not reported here, because is_lost() detects it.
-    uninterrupted([&] { (void)socket_.send(zmq::buffer(frame), zmq::send_flags::dontwait); });
+    const bool had_lost_frame = std::exchange(has_lost_frame_, true);  // It stays so after an exception.
+    if (uninterrupted([&] { return socket_.send(zmq::buffer(frame), zmq::send_flags::dontwait); }))
+        has_lost_frame_ = had_lost_frame;
 }
 
 std::optional<protocol::Frame> Connection::receive() {
     zmq::message_t part;
     if (!receive_part(socket_, part)) return std::nullopt;
-    while (part.more() && receive_part(socket_, part)) {
+    const bool had_lost_frame = std::exchange(has_lost_frame_, true);  // It stays so after an exception.
+    if (part.more()) {
+        // A daemon up to 0.10.0 that lacks memory for our frame sends the next one for any client in its place.
+        while (part.more() && receive_part(socket_, part)) {
+        }
+        return std::nullopt;
     }
     const auto* bytes = static_cast<const std::byte*>(part.data());
-    return protocol::Frame{bytes, bytes + part.size()};
+    protocol::Frame frame{bytes, bytes + part.size()};
+    has_lost_frame_ = had_lost_frame;
+    return frame;
 }
 
 void Connection::wait(std::chrono::milliseconds span) {
@@ -50,6 +59,6 @@ void Connection::wait(std::chrono::milliseconds span) {
 }
 
 bool Connection::has_message() const { return (events_of(socket_) & ZMQ_POLLIN) != 0; }
-bool Connection::is_lost() const { return (events_of(socket_) & ZMQ_POLLOUT) == 0; }
+bool Connection::is_lost() const { return has_lost_frame_ || (events_of(socket_) & ZMQ_POLLOUT) == 0; }
 
 }  // namespace bellwether::client

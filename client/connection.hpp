@@ -18,10 +18,10 @@ public:
     // why_not_reachable() first.
     Connection(zmq::context_t& context, const std::filesystem::path& run_dir);
 
-    // Drops the message if the daemon has ended or does not read.
+    // Drops the message if the daemon has ended or does not read. Throws zmq::error_t if memory has run out.
     void send(const protocol::Frame& frame);
 
-    // The last part of the next message; nothing if none has arrived.
+    // The next frame; nothing if none has arrived, or if the message has several parts.
     [[nodiscard]] std::optional<protocol::Frame> receive();
 
     // Returns when a message may have arrived, when `span` is over, or when a signal interrupts the wait.
@@ -30,7 +30,8 @@ public:
     // Once this returns false, fd() becomes readable for the next message.
     [[nodiscard]] bool has_message() const;
 
-    // True if the daemon has ended, or has not read for a long time.
+    // True if the daemon has ended, or if a frame was lost in either direction. The two sides may disagree from then
+    // on, so make a new connection.
     [[nodiscard]] bool is_lost() const;
 
     // Readable when one of the answers above may have changed. Edge-triggered.
@@ -38,6 +39,7 @@ public:
 
 private:
     zmq::socket_t socket_;
+    bool has_lost_frame_ = false;
 };
 
 }  // namespace bellwether::client

@@ -9,6 +9,7 @@
 #include <cerrno>
 #include <ctime>
 #include <exception>
+#include <new>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -36,6 +37,7 @@ constexpr Duration alive_interval = 1s;
 constexpr Duration join_timeout = 2s;
 constexpr Duration patience_with_busy_daemon = 10s;
 constexpr const char* no_answer = "the daemon does not answer";
+constexpr const char* no_memory = "out of memory";  // So short that a std::string needs no allocation for it.
 constexpr Duration resign_timeout = 2s;
 constexpr Duration shortest_back_off = 50ms;
 constexpr Duration longest_back_off = 2s;
@@ -56,7 +58,7 @@ void attach(int poller, int fd) {
 
 // The daemon may notice the end of a process before it has read its last messages, and then ignores them. `resign` has
 // no answer, but each later message is refused, so a refusal shows that all were read.
-void wait_until_resign_is_read(Connection& connection) {
+void wait_until_resign_is_read(Connection& connection) try {
     connection.send(protocol::session::encode(protocol::session::Alive{}));
     for (const Time deadline = now() + resign_timeout; now() < deadline && !connection.is_lost();) {
         connection.wait(50ms);  // A lost connection does not end this wait.
@@ -65,6 +67,8 @@ void wait_until_resign_is_read(Connection& connection) {
         const auto heard = protocol::session::decode_from_node(*frame);
         if (heard && std::holds_alternative<Refused>(heard->message)) return;
     }
+} catch (const std::exception&) {
+    // Memory has run out, perhaps in a destructor. The resignation is on its way all the same.
 }
 
 std::chrono::seconds own_offset_at(std::chrono::sys_seconds time) { return *once_per({}, time).utc_offset; }
@@ -125,7 +129,15 @@ Session::~Session() {
 std::optional<SessionEvent> Session::next(std::chrono::milliseconds timeout) {
     const Time deadline = now() + clamped(timeout);
     for (bool undisturbed = true;;) {
-        auto event = step();
+        std::optional<SessionEvent> event;
+        try {
+            event = step();
+        } catch (const std::exception&) {
+            // A grant or a revoke may be lost. Only the end of the connection tells the daemon so.
+            if (stage_ != Stage::over) (void)come_apart(now(), no_memory);
+            set_timer();
+            throw;
+        }
         set_timer();
         if (event || !undisturbed || now() >= deadline) return event;
         undisturbed = wait_until(deadline);
@@ -195,6 +207,8 @@ std::optional<SessionEvent> Session::connect(Time time) {
     try {
         connection_ = std::make_unique<Connection>(*context_, run_dir_);
         attach(poller_, connection_->fd());
+    } catch (const std::bad_alloc&) {
+        throw;  // It may come from the middle of a call of libzmq, so the program must know.
     } catch (const std::exception& error) {
         return come_apart(time, std::string{"cannot connect to the daemon: "} + error.what());
     }
@@ -311,10 +325,11 @@ std::optional<SessionEvent> Session::on(const Refused& refused) {
 
 SessionEvent Session::end_for_good(const Refused& refused) {
     mandate_.withdraw();
+    SessionEvent last = refused;  // If this throws, the session asks again, and does not end in silence.
     holding_.reset();
     drop_connection();
     stage_ = Stage::over;
-    return refused;
+    return last;
 }
 
 std::optional<SessionEvent> Session::refuse_the_clock() {
@@ -379,17 +394,17 @@ void Session::end_with(protocol::session::Resign last_message) {
     send(last_message);
     const bool has_news = campaign_.once || campaign_.is_service || releases_lock || last_message.late ||
                           last_message.exit_status.has_value();
-    if (has_news && waits_for_daemon_ && stage_ == Stage::joined) wait_until_resign_is_read(*connection_);
+    const bool was_joined = std::exchange(stage_, Stage::over) == Stage::joined;
     // The connection is closed only when the session is destroyed: closing it keeps the daemon busy, and the next
     // leader would have to wait for that.
     ignore_connection();
-    stage_ = Stage::over;
+    if (has_news && waits_for_daemon_ && was_joined) wait_until_resign_is_read(*connection_);
 }
 
 bool Session::hold(std::uint32_t pid, bool kill) {
     if (stage_ != Stage::joined) return false;
     send(protocol::session::Holds{.pid = pid, .kill = kill});
-    return true;
+    return stage_ == Stage::joined;
 }
 
 void Session::report(protocol::Condition condition) {
@@ -410,7 +425,12 @@ std::optional<Time> Session::valid_until() const {
 
 void Session::send(const protocol::session::FromProcess& message) {
     if (!connection_) return;
-    connection_->send(protocol::session::encode(message));
+    try {
+        connection_->send(protocol::session::encode(message));
+    } catch (const std::exception&) {
+        // Else the daemon might go on extending a token that this process has given back.
+        (void)come_apart(now(), no_memory);
+    }
     if (stage_ == Stage::joined) due_ = now() + alive_interval;
     set_timer();
 }

@@ -50,7 +50,11 @@ void SessionBundle::list_sessions() {
     }
     if (!connection_ || listed_.empty()) return disconnect();
     list.incarnation = incarnation_;
-    connection_->send(protocol::session::encode_bundle(list));
+    try {
+        connection_->send(protocol::session::encode_bundle(list));
+    } catch (const zmq::error_t&) {
+        return disconnect();  // Memory has run out. The sessions go on by themselves until the next list.
+    }
     ++unanswered_;
 }
 

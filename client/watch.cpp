@@ -87,12 +87,13 @@ std::optional<News> Watch::take(const zmq::message_t& body) {
     }
     if (!beliefs_.contains(announcement->election)) make_room();
     const Time received = now();
+    protocol::Frame copy{frame.begin(), frame.end()};  // First: the belief reports a change only once.
     const Belief::Effect effect = beliefs_[announcement->election].belief.hear(*announcement, received);
     if (effect == Belief::Effect::outdated) return std::nullopt;
     const bool changed = effect == Belief::Effect::changed;
     return News{.kind = changed ? News::Kind::changed : News::Kind::repeated,
                 .announcement = std::move(*announcement),
-                .frame = {frame.begin(), frame.end()},
+                .frame = std::move(copy),
                 .received = received};
 }
 
@@ -109,9 +110,10 @@ std::optional<News> Watch::expire() {
     const Time time = now();
     for (auto& [election, entry] : beliefs_) {
         Belief& belief = entry.belief;
-        if (belief.expire(time)) {
-            return News{.kind = News::Kind::unknown, .announcement = *belief.last(), .frame = {}, .received = time};
-        }
+        if (time < belief.until()) continue;
+        // First, because the copy may throw, and the belief expires only once.
+        News news{.kind = News::Kind::unknown, .announcement = *belief.last(), .frame = {}, .received = time};
+        if (belief.expire(time)) return news;
     }
     return std::nullopt;
 }
