@@ -4,6 +4,7 @@
 #include <array>
 #include <cerrno>
 #include <csignal>
+#include <exception>
 #include <string_view>
 #include <system_error>
 #include <utility>
@@ -18,6 +19,7 @@
 namespace bellwether::node {
 namespace {
 
+constexpr int exit_of_failed_child = 125;
 constexpr int exit_not_started = 127;
 
 std::string_view variable_name(std::string_view variable) { return variable.substr(0, variable.find('=')); }
@@ -69,7 +71,11 @@ Child Child::fork(const std::function<void(Descriptor channel)>& life) {
     ::setpgid(pid, pid);  // Both processes do it, as either may be first.
     if (pid > 0) return {.pid = pid, .channel = std::move(ours)};
     ours = Descriptor{};
-    life(std::move(theirs));
+    try {
+        life(std::move(theirs));
+    } catch (const std::exception&) {
+        ::_exit(exit_of_failed_child);  // The handlers and destructors above this call belong to the parent.
+    }
     ::_exit(0);
 }
 

@@ -13,6 +13,7 @@
 #include <ctime>
 #include <fstream>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
 #include <system_error>
@@ -21,6 +22,7 @@
 #include "client/clock.hpp"
 #include "protocol/base/time.hpp"
 #include "tools/run/pace.hpp"
+#include "tools/run/process_groups.hpp"
 
 namespace bellwether::run {
 
@@ -71,18 +73,21 @@ void adopt_orphans() {
 
 // waitid() knows our children. Asking it costs a tenth of reading the parent of each process from /proc, which matters
 // when hundreds of guardians search at the same moment.
+//
+// `hidepid` may leave a child out of the listing of /proc. The file `children` names that one, but not each kernel has
+// it.
 std::vector<pid_t> own_children() {
-    std::vector<pid_t> children;
-    const std::unique_ptr<DIR, int (*)(DIR*)> proc{::opendir("/proc"), ::closedir};
-    if (!proc) return children;
-    while (const dirent* entry = ::readdir(proc.get())) {
-        const pid_t pid = number_in(entry->d_name);
+    std::set<pid_t> children;
+    const auto add_if_child = [&](pid_t pid) {
         siginfo_t ignored{};
-        if (pid > 0 && ::waitid(P_PID, static_cast<id_t>(pid), &ignored, WEXITED | WNOHANG | WNOWAIT) == 0) {
-            children.push_back(pid);
-        }
+        if (pid > 0 && ::waitid(P_PID, static_cast<id_t>(pid), &ignored, WEXITED | WNOHANG | WNOWAIT) == 0)
+            children.insert(pid);
+    };
+    for (const pid_t pid : children_named_by_proc()) add_if_child(pid);
+    if (const std::unique_ptr<DIR, int (*)(DIR*)> proc{::opendir("/proc"), ::closedir}) {
+        while (const dirent* entry = ::readdir(proc.get())) add_if_child(number_in(entry->d_name));
     }
-    return children;
+    return {children.begin(), children.end()};
 }
 
 // Without WEXITED, Linux does not count the children that have ended, and fails with ECHILD if there are no others.

@@ -101,6 +101,7 @@ void Command::pass_on(int signal) {
 Duration Command::age() const { return began_ ? client::now() - *began_ : Duration{}; }
 
 Time Command::next_deadline() const {
+    if (!abolished_ && guardian_ && guardian_->is_dead()) return protocol::long_ago;  // An order was not sent.
     if (!abolished_) return has_started() ? std::min({lease_.abolish_at(), complain_at_, resume_at_}) : protocol::never;
     const Reaper::Strays strays = around_.reaper.strays();
     if (strays == Reaper::Strays::none) return protocol::long_ago;
@@ -135,6 +136,11 @@ void Command::take(const Report& report) {
             return around_.voice.say_once(
                 "processes outside the process group of the command may outlive the lease while `run` gets no "
                 "processor: there are too many groups for the descriptors (ulimit -Hn), or /proc does not list them");
+        case Report::Kind::hidden:
+            if (plan_.is_quiet) return;
+            return around_.voice.say_once(
+                "warning: /proc hides a process of the command (hidepid), so its children in other process groups may "
+                "outlive the lease while `run` gets no processor");
         case Report::Kind::no_tripwire:
             return around_.voice.say_once(
                 "warning: the command may outlive the lease while `run` gets no processor, because the kill through "

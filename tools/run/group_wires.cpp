@@ -23,6 +23,7 @@ bool GroupWires::search(const Tripwire& tripwire, Time until) {
     const Time now = client::now();
     next_search_ = now + pause_between_searches(now - began_, found ? found->threads : 0, commands_);
     if (!found) return false;
+    has_met_hidden_process_ |= found->has_hidden_process;
     free_those_of_ended_groups();
     found->ids.erase(first_);
     for (const Wire& wire : wires_) found->ids.erase(wire.group);

@@ -40,6 +40,8 @@ public:
     [[nodiscard]] protocol::Time next_search() const { return next_search_; }
     // Gives a wire to each group that it finds by `until`. Returns false if that was not possible.
     [[nodiscard]] bool search(const Tripwire& tripwire, protocol::Time until);
+    // A search has met a process whose children /proc hides.
+    [[nodiscard]] bool has_met_hidden_process() const { return has_met_hidden_process_; }
 
 private:
     // It serves one group after the other, and is never closed alone: before Linux 5.6, that signals all other readers.
@@ -61,6 +63,7 @@ private:
     protocol::Time next_search_ = protocol::never;
     node::Descriptor pipe_;  // The reading end. Most commands have one group, and need none.
     std::vector<Wire> wires_;
+    bool has_met_hidden_process_ = false;
 };
 
 }  // namespace bellwether::run

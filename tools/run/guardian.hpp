@@ -53,6 +53,7 @@ struct Report {
         in_doubt,  // It may have the signal for its stop already, so that is held back.
         out_of_reach,  // Its process `value` cannot be killed, as it is another user's.
         unwired,  // The kernel cannot be made to kill all its process groups.
+        hidden,  // /proc hides one of its processes, and so the process groups below that one.
         no_tripwire,  // The kernel cannot be made to kill any of them. `value` is errno.
         failed,  // The guardian cannot go on, for the reason in `error`. It kills everything, and exits.
         // After these three, nothing of the command is left, and `value` is its wait status.

@@ -16,6 +16,7 @@
 #include <ctime>
 #include <exception>
 #include <fstream>
+#include <new>
 #include <string>
 #include <system_error>
 #include <utility>
@@ -31,6 +32,14 @@ using protocol::Time;
 namespace {
 
 constexpr int most_notifications_at_once = 64;  // A flood of them must not delay the kill.
+constexpr int wait_for_memory_ms = 10;
+
+// Without any other report, `run` would lead on while the command has ended, hangs, or never starts.
+bool is_mere_news(Report::Kind kind) {
+    using Kind = Report::Kind;
+    return kind == Kind::alive || kind == Kind::in_doubt || kind == Kind::out_of_reach || kind == Kind::unwired ||
+           kind == Kind::hidden || kind == Kind::no_tripwire;
+}
 
 // The one of the system, or that of a user.
 bool is_systemd(std::uint32_t pid) {
@@ -51,6 +60,7 @@ GuardianProcess::GuardianProcess(node::Descriptor channel, const SharedTime& dea
       life_{{program_.stop_signal, program_.grace}} {}
 
 void GuardianProcess::run() {
+    std::set_new_handler(nullptr);  // That of `run` would exit before the command is dead.
     try {
         take_own_name();
         shut_out_signals();
@@ -73,7 +83,7 @@ void GuardianProcess::run() {
     } catch (const std::exception& error) {
         report(Report::Kind::failed, 0, error.what());
     }
-    kill_everything();
+    kill_everything_however_long_it_takes();
     cgroup_.reset();
     notify_socket_.reset();
     // If `run` is dead, the next leader waits for the end of this process, so it must be quick. Otherwise no process
@@ -252,8 +262,10 @@ void GuardianProcess::look_at_children() {
 
 void GuardianProcess::wire_new_groups() {
     if (client::now() < life_.group_wires.next_search()) return;
-    if (life_.group_wires.search(life_.tripwire, std::min(deadline(), life_.stop_by))) return;
-    if (!life_.tripwire.has_tripped() && !std::exchange(life_.has_unwired_groups, true))
+    const bool has_wired_all = life_.group_wires.search(life_.tripwire, std::min(deadline(), life_.stop_by));
+    if (life_.group_wires.has_met_hidden_process() && !std::exchange(life_.has_hidden_process, true))
+        report(Report::Kind::hidden, 0);
+    if (!has_wired_all && !life_.tripwire.has_tripped() && !std::exchange(life_.has_unwired_groups, true))
         report(Report::Kind::unwired, 0);
 }
 
@@ -328,10 +340,23 @@ void GuardianProcess::kill_everything() {
     kill_children(reaped, [this](pid_t pid) { report(Report::Kind::out_of_reach, pid); });
 }
 
-void GuardianProcess::report(Report::Kind kind, std::int64_t value, std::string_view error) const {
+// The end of this process tells the daemon that the next leader may start.
+void GuardianProcess::kill_everything_however_long_it_takes() {
+    for (;;) {
+        try {
+            return kill_everything();
+        } catch (const std::bad_alloc&) {
+            (void)::poll(nullptr, 0, wait_for_memory_ms);
+        }
+    }
+}
+
+// If `run` cannot be told what it must know, the guardian kills the command and exits, which `run` does notice.
+void GuardianProcess::report(Report::Kind kind, std::int64_t value, std::string_view error) {
     Report report{.kind = kind, .value = value, .time = client::now(), .had_left_others = had_left_others_};
     error.copy(report.error.data(), report.error.size() - 1);
-    (void)::send(channel_.get(), &report, sizeof report, MSG_NOSIGNAL | MSG_DONTWAIT);
+    if (::send(channel_.get(), &report, sizeof report, MSG_NOSIGNAL | MSG_DONTWAIT) < 0 && !is_mere_news(kind))
+        abandoned_ = true;
 }
 
 }  // namespace bellwether::run

@@ -35,6 +35,7 @@ private:
         Tripwire tripwire{};
         GroupWires group_wires{};
         bool has_unwired_groups = false;
+        bool has_hidden_process = false;
         std::set<pid_t> terminated_groups{};  // They have had the SIGTERM of a stop.
         Silence silence{};
         bool has_token = false;
@@ -63,8 +64,9 @@ private:
     [[nodiscard]] protocol::Time finish_by() const;
     void keep_the_deadline();
     void kill_everything();
+    void kill_everything_however_long_it_takes();
     void end_the_command(Report::Kind how);
-    void report(Report::Kind kind, std::int64_t value, std::string_view error = {}) const;
+    void report(Report::Kind kind, std::int64_t value, std::string_view error = {});
 
     node::Descriptor channel_;
     const SharedTime& deadline_;

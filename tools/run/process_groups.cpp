@@ -42,8 +42,8 @@ bool add_own_children(std::vector<pid_t>& family) {
 }
 
 // Returns the number of its threads.
-int add_children_of_process(pid_t process, std::vector<pid_t>& family) {
-    const std::string path = "/proc/" + std::to_string(process) + "/task/";
+int add_children_of_process(const std::string& process, std::vector<pid_t>& family) {
+    const std::string path = "/proc/" + process + "/task/";
     const std::unique_ptr<DIR, int (*)(DIR*)> threads{::opendir(path.c_str()), ::closedir};
     if (!threads) return 0;
     int count = 0;
@@ -51,6 +51,12 @@ int add_children_of_process(pid_t process, std::vector<pid_t>& family) {
         if (thread->d_name[0] != '.' && add_children_of_thread(path + thread->d_name, family)) ++count;
     }
     return count;
+}
+
+// `hidepid` also hides a user's own processes that are not dumpable, such as a program with a file capability.
+bool is_hidden(pid_t process) {
+    if (::access(("/proc/" + std::to_string(process) + "/task").c_str(), F_OK) == 0) return false;
+    return ::kill(process, 0) == 0 || errno == EPERM;
 }
 
 // A group has the number of the process that made it. If that has ended, only the group of `run` is known to be
@@ -68,7 +74,9 @@ std::optional<ProcessGroups> find_process_groups(protocol::Time until) {
     ProcessGroups found;
     for (std::size_t next = 0; next < family.size() && client::now() < until; ++next) {
         if (const pid_t group = ::getpgid(family[next]); group > 0) found.ids.insert(group);
-        found.threads += add_children_of_process(family[next], family);
+        const int threads = add_children_of_process(std::to_string(family[next]), family);
+        found.threads += threads;
+        if (threads == 0 && is_hidden(family[next])) found.has_hidden_process = true;
     }
     std::erase_if(found.ids, [&](pid_t group) { return is_of_strangers(group, family); });
     return found;
@@ -82,6 +90,12 @@ std::set<pid_t> find_groups_of_children() {
         if (const pid_t group = ::getpgid(child); group > 0 && !is_of_strangers(group, children)) groups.insert(group);
     }
     return groups;
+}
+
+std::vector<pid_t> children_named_by_proc() {
+    std::vector<pid_t> children;
+    (void)add_children_of_process("self", children);
+    return children;
 }
 
 bool has_members(pid_t group) { return ::kill(-group, 0) == 0 || errno != ESRCH; }

@@ -1,10 +1,13 @@
 #include "tools/run/supervisor.hpp"
 
 #include <poll.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <csignal>
+#include <cstdio>
+#include <exception>
 #include <set>
 #include <utility>
 
@@ -43,7 +46,19 @@ Supervisor::Supervisor(std::vector<Work> all, std::optional<node::HealthCheck> c
     start_threads_of(around_.context);
 }
 
+// The destructors would resign while the commands still run. Without them, the guardians kill the commands, and the
+// next leader waits for the end of the guardians.
 Outcome Supervisor::run() {
+    try {
+        return serve_runners();
+    } catch (const std::exception& error) {
+        around_.terminal.take_back();
+        (void)std::fprintf(stderr, "bellwether: %s\n", error.what());
+        ::_exit(exit_own_failure);
+    }
+}
+
+Outcome Supervisor::serve_runners() {
     for (bool has_led = false; !is_over();) {
         const auto commands = static_cast<std::size_t>(std::ranges::count_if(runners_, &Runner::works));
         if (const auto complaint = unit_.report(commands)) say(*complaint);

@@ -23,10 +23,11 @@ public:
 
     void say(const std::string& text) { around_.voice.say(text); }
 
-    // Returns when all runners have ended, with the outcome that says most.
+    // Returns when all runners have ended, with the outcome that says most. After an exception, ends the process.
     [[nodiscard]] Outcome run();
 
 private:
+    [[nodiscard]] Outcome serve_runners();
     [[nodiscard]] std::vector<Runner*> wait();  // Returns the runners that have something to do.
     [[nodiscard]] bool take_signals();
     [[nodiscard]] bool take_checks();

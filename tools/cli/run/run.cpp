@@ -2,9 +2,11 @@
 #include <cerrno>
 #include <csignal>
 #include <cstddef>
+#include <cstdio>
 #include <cstring>
 #include <exception>
 #include <memory>
+#include <new>
 #include <optional>
 #include <string>
 #include <utility>
@@ -348,7 +350,15 @@ void require_descriptors() {
     }
 }
 
+// After a std::bad_alloc inside libzmq, the destructor of its context may wait for ever. So `run` ends at once. The
+// guardians then kill the commands, and the next leader waits for that.
+[[noreturn]] void exit_for_lack_of_memory() {
+    std::fputs("bellwether: run is out of memory\n", stderr);
+    ::_exit(run::exit_own_failure);
+}
+
 int run_run(RunOptions options) {
+    std::set_new_handler(exit_for_lack_of_memory);
     try {
         require_descriptors();
         run::Unit unit;
