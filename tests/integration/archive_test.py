@@ -39,7 +39,8 @@ def printed(words):
 
 def anchors(page):
     text = re.sub(r"(?ms)^```.*?^```", "", page.read_text())
-    return {re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in re.findall(r"(?m)^#+ (.*)", text)}
+    titles = {re.sub(r"[^\w -]", "", title.lower()).replace(" ", "-") for title in re.findall(r"(?m)^#+ (.*)", text)}
+    return titles | set(re.findall(r'<a id="(.*?)">', text))
 
 
 def dead_links(folder):
