@@ -59,10 +59,13 @@ groups:
           summary: No node of {{ $labels.job }} reaches a majority of the voters, so none can lead
           description: "`bellwether status` on each host shows which others it hears."
 
+      # Each node is scraped at a moment of its own, so hosts that take a lock in turn may all be seen to lead. But each
+      # turn is a new term, so a node counts only while its term stays the same.
       - alert: BellwetherTwoLeaders
         expr: |
           max by (job, election) (label_replace(
-            (sum by (job, election) (bellwether_is_leader) > 1) * on (job, election) group_left (set, shard)
+            (sum by (job, election) (bellwether_is_leader unless changes(bellwether_term[5m]) > 0) > 1)
+              * on (job, election) group_left (set, shard)
               (group by (job, election, set, shard) (bellwether_shard_info)
                 or on (job, election) group by (job, election) (bellwether_is_leader)),
             "election", "$1", "set", "(.+)"))
@@ -130,7 +133,7 @@ groups:
         expr: |
           group by (job, code) (bellwether_finding{code=~"voters_differ|settings_differ|job_schedules_differ|shard_counts_differ"}
             or bellwether_finding{code=~"clone|old_state|file_lacks_voters|restart_needed|reload_refused|slow_network"}
-            or bellwether_finding{code=~"name_misspelt|voter_lacks_workers|worker_key_refused"})
+            or bellwether_finding{code=~"name_misspelt|voter_lacks_workers|worker_key_refused|table_without_room"})
         for: 15m
         labels: {severity: warning}
         annotations:

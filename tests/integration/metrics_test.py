@@ -5,7 +5,7 @@ import re
 
 import harness
 from harness import ROOT, until
-from system.drill.prometheus import firings
+from system.drill.prometheus import firings, scrape
 
 ALERTS = ROOT / "configs/alerts.yml"
 
@@ -60,6 +60,29 @@ class Metrics(harness.TestCase):
                   "eval_time": "5m",
                   "exp_samples": [{"labels": '{alertname="BellwetherNoLeader", election="default"}', "value": 1}]}
         self.try_alerts(series, firing)
+
+    def test_holders_that_take_turns_are_not_two_leaders_but_two_meshes_are(self):
+        mesh = self.mesh("a b c", workers=2)
+        holders = [mesh["a"], mesh["b"], mesh.worker("one"), mesh.worker("two")]
+        for worker in holders[2:]:
+            worker.start()
+
+        def scrape_while_it_holds(host):
+            holder = host.spawn("bellwether", "run", "--election", "sync", "--lock", "--", "sh", "-c",
+                                "until rm done 2>/dev/null; do sleep 0.05; done")
+            until_sample(host, 'bellwether_is_leader{election="sync"} 1')
+            samples = scrape([host])
+            (host.home / "done").touch()
+            self.assertEqual(holder.wait(), 0)
+            until_sample(host, 'bellwether_is_leader{election="sync"} 0')
+            return samples
+
+        rounds = [{series: value for host in holders for series, value in scrape_while_it_holds(host).items()}
+                  for _ in range(7)]
+        for seconds in (60, 120):
+            self.assertNotIn("BellwetherTwoLeaders", firings(rounds, seconds, 60))
+        self.assertIn("BellwetherTwoLeaders", firings([rounds[0]] * 7, 60, 60))
+        self.assertIn("BellwetherTwoLeaders", firings([*rounds, *[rounds[-1]] * 10], 60, 60), "10 minutes at most")
 
     def test_each_finding_fires_the_alert_of_its_row(self):
         rows = re.findall(r'{"(\w+)", +Severity::(\w+), +"(\w*)"}', (ROOT / "protocol/findings/codes.hpp").read_text())
