@@ -141,12 +141,9 @@ std::vector<AccountRow> AccountFile::rows_newest_first() {
     Statement found{*database_, "SELECT number, node, position, account FROM account ORDER BY number DESC"};
     while (found.next()) {
         auto accounts = protocol::decode_accounts(found.bytes(3));
-        const Account account = accounts && accounts->size() == 1 ? std::move(accounts->front()) : Account{};
-        rows.push_back({.number = found.number(0),
-                        .node = {static_cast<std::uint16_t>(found.number(1))},
-                        .position = found.number(2),
-                        .election = account.election,
-                        .token = std::max(account.token, protocol::token_of(account.previous_term, 0))});
+        Account account = accounts && accounts->size() == 1 ? std::move(accounts->front()) : Account{};
+        account.node = {static_cast<std::uint16_t>(found.number(1))};
+        rows.push_back(row_of(account, found.number(0), found.number(2)));
     }
     return rows;
 }

@@ -4,6 +4,9 @@
 #include <map>
 #include <utility>
 
+#include "protocol/base/shards.hpp"
+#include "protocol/history/sentence.hpp"
+
 namespace bellwether::node {
 
 namespace {
@@ -20,7 +23,56 @@ std::set<const AccountRow*> rows_that_must_stay(const std::vector<AccountRow>& r
     return staying;
 }
 
+bool tells_of_fault(const protocol::Account& account) {
+    const auto is_bad = [](protocol::Cause cause) { return cause != protocol::Cause::unknown && !is_planned(cause); };
+    return is_bad(account.cause) || is_bad(account.session_end) || account.process_died ||
+           account.killed_after > protocol::Duration{};
+}
+
+// Often only the host that led knows of the fault, so one account of the last change is enough.
+std::set<protocol::ElectionName> elections_that_end_in_a_fault(const std::vector<AccountRow>& rows) {
+    std::map<protocol::ElectionName, protocol::Token> last_changes;
+    for (const AccountRow& row : rows) last_changes[row.election] = std::max(last_changes[row.election], row.change);
+    std::set<protocol::ElectionName> faulty;
+    for (const AccountRow& row : rows) {
+        if (row.is_fault && row.change == last_changes[row.election]) faulty.insert(row.election);
+    }
+    return faulty;
+}
+
+// The elections that are out of use, and lose all their accounts.
+std::set<protocol::ElectionName> elections_to_drop(const std::vector<AccountRow>& newest_first,
+                                                   const std::set<protocol::ElectionName>& in_use) {
+    const std::set<protocol::ElectionName> faulty = elections_that_end_in_a_fault(newest_first);
+    std::set<protocol::ElectionName> recent;
+    std::set<protocol::ElectionName> faulty_works;  // A set counts once, or its shards would push out all others.
+    std::set<protocol::ElectionName> dropped;
+    for (const AccountRow& row : newest_first) {
+        if (in_use.contains(row.election) || in_use.contains(row.work)) continue;
+        if (recent.size() < kept_unused_names) recent.insert(row.election);
+        if (recent.contains(row.election)) continue;
+        const bool is_faulty = faulty.contains(row.election);
+        if (is_faulty && faulty_works.size() < kept_faulty_names) faulty_works.insert(row.work);
+        if (!is_faulty || !faulty_works.contains(row.work)) dropped.insert(row.election);
+    }
+    return dropped;
+}
+
 }  // namespace
+
+AccountRow row_of(const protocol::Account& account, std::uint64_t number, std::uint64_t position) {
+    const auto shard = split_shard_name(account.election, account.shards);
+    const auto set = shard ? protocol::ElectionName::parse(shard->set) : std::nullopt;
+    const bool is_led = account.leader != protocol::nobody;
+    return {.number = number,
+            .node = account.node,
+            .position = position,
+            .election = account.election,
+            .token = std::max(account.token, token_of(account.previous_term, 0)),
+            .work = set.value_or(account.election),
+            .change = is_led ? account.token : token_of(account.previous_term, protocol::max_holder),
+            .is_fault = tells_of_fault(account)};
+}
 
 std::vector<std::uint64_t> rows_to_drop(const std::vector<AccountRow>& newest_first, const NamesInUse& in_use,
                                         std::size_t kept) {
@@ -33,14 +85,12 @@ std::vector<std::uint64_t> rows_to_drop(const std::vector<AccountRow>& newest_fi
     };
     std::vector<Ranked> others;
     std::vector<std::uint64_t> dropped;
-    std::set<protocol::ElectionName> spared;
+    const auto unused = in_use ? elections_to_drop(newest_first, *in_use) : std::set<protocol::ElectionName>{};
     std::map<protocol::ElectionName, std::size_t> seen;
     for (const AccountRow& row : newest_first) {
-        const bool is_unused = in_use && !in_use->contains(row.election);
-        if (is_unused && spared.size() < kept_unused_names) spared.insert(row.election);
         const std::size_t newer = seen[row.election]++;
         if (staying.contains(&row)) continue;
-        if (is_unused && !spared.contains(row.election)) {
+        if (unused.contains(row.election)) {
             dropped.push_back(row.number);
         } else {
             others.push_back({newer, row.number});

@@ -141,6 +141,42 @@ TEST_F(AnAccountFile, FirstDropsWholeNamesThatAreOutOfUseButForTheLastOnes) {
     EXPECT_EQ(file.all().size(), 10 + 2 * kept_unused_names);
 }
 
+Account crash_of(const std::string& election, std::uint64_t term, std::uint16_t shards = 0) {
+    return {.node = own_node,
+            .election = *protocol::ElectionName::parse(election),
+            .previous = own_node,
+            .previous_term = {term},
+            .cause = protocol::Cause::session_ended,
+            .process_died = true,
+            .shards = shards};
+}
+
+TEST_F(AnAccountFile, KeepsTheLastNamesWhoseLastChangeWasAFault) {
+    AccountFile file{":memory:"};
+    std::vector<Account> all;
+    all.reserve(kept_faulty_names + 258);
+    for (std::size_t i = 0; i < kept_faulty_names; ++i) all.push_back(crash_of("api" + std::to_string(i), 1));
+    for (int shard = 0; shard < 256; ++shard) all.push_back(crash_of("orders-" + std::to_string(shard), 1, 256));
+    all.insert(all.end(), {crash_of("healed", 1), account_of(own_node, 2, "healed")});
+    file.add(all, 1000);
+    fill_with_used_names(file);
+    file.trim(std::set{protocol::ElectionName{}});
+    EXPECT_EQ(accounts_named(file, "api0"), 0U);
+    EXPECT_EQ(accounts_named(file, "api1"), 1U) << "a set counts as one name";
+    EXPECT_EQ(accounts_named(file, "orders-0"), 1U);
+    EXPECT_EQ(accounts_named(file, "healed"), 0U);
+}
+
+TEST_F(AnAccountFile, KeepsTheShardsOfASetThatIsInUse) {
+    AccountFile file{":memory:"};
+    Account moved = account_of(own_node, 1, "orders-3");
+    moved.shards = 4;
+    file.add({moved}, 1);
+    fill_with_used_names(file);
+    file.trim(std::set{*protocol::ElectionName::parse("orders"), protocol::ElectionName{}});
+    EXPECT_EQ(accounts_named(file, "orders-3"), 1U);
+}
+
 TEST_F(AnAccountFile, DropsNoWholeNameWhileItIsNotKnownWhichAreInUse) {
     AccountFile file{":memory:"};
     fill_with_used_names(file);
