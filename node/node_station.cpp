@@ -14,6 +14,7 @@
 #include "node/workers/port.hpp"
 #include "protocol/core/listing.hpp"
 #include "protocol/findings/losses.hpp"
+#include "protocol/status/silence.hpp"
 
 namespace bellwether::node {
 
@@ -74,7 +75,9 @@ void NodeStation::take_reload(Stepper& loop) {
         {.apply = [&](const NewSettings& settings) { apply(settings, loop); },
          .restart_order = [&] { return restart_order(parts_.core.status(loop.moment())); },
          .answer = [this](std::uint64_t caller,
-                          const protocol::ControlReply& reply) { parts_.local_api.reply(caller, reply); }});
+                          const protocol::ControlReply& reply) { parts_.local_api.reply(caller, reply); },
+         .tables_without_room =
+             [&] { return parts_.core.brief_status(loop.moment().steady, {}).tables_without_room; }});
 }
 
 void NodeStation::apply(const NewSettings& settings, Stepper& loop) {
@@ -194,6 +197,7 @@ void NodeStation::add_connections_to(protocol::Status& status) const {
             peer.hindrance = safety->hindrance;
             peer.link_fault = safety->fault;
             peer.is_unreachable = safety->is_unreachable;
+            blame_link_if_heard(status, peer);
         }
     }
 }

@@ -12,20 +12,22 @@ function metadataOf(key, value) {
   return folded(`metadata ${key}`, `metadata, ${amount(pairs.length, 'key')}`, whole);
 }
 
-function electionRow({ name, leader, token, waiting, ofProcesses, isIdle, isPaused, metadata }) {
+function electionRow({ name, leader, unheard, token, waiting, ofProcesses, isIdle, isPaused, metadata }) {
+  const lack = unheard ? `perhaps ${unheard}` : isPaused ? 'paused' : isIdle ? 'no process' : 'none';
   return html('tr', {},
     html('th', { scope: 'row' }, name),
-    leader === null ? html('td', { class: isIdle ? '' : 'bad' }, isPaused ? 'paused' : isIdle ? 'no process' : 'none') :
+    leader === null ? html('td', { class: isIdle || unheard ? '' : 'bad' }, lack) :
       html('td', {}, ofProcesses ? `a process on ${leader}` : leader,
         ...metadata.map(({ value }) => metadataOf(name, value))),
     html('td', { class: 'time' }, leader === null ? '' : String(token)),
     html('td', {}, joined(waiting, 5, ', ') || 'none'));
 }
 
-function setRow({ name, owners, hosts: able, workers, isIdle, isLacking, paused = [], metadata }) {
+function setRow({ name, owners, hosts: able, workers, isIdle, isLacking, isUnheard, paused = [], metadata }) {
   const shares = sharesOf(owners);
   const isAllPaused = paused.length === owners.length;
-  const unowned = isAllPaused ? 'paused' : isIdle ? 'no process' : unownedText(owners, paused);
+  const unowned = isAllPaused ? 'paused' : isIdle ? 'no process' :
+    isUnheard && !isLacking ? 'some owners are not heard here' : unownedText(owners, paused);
   const ofHost = ([host, own]) => html('div', { class: 'share' },
     `${host}: ${own.length === 1 ? 'shard' : 'shards'} ${own.join(', ')}`,
     ...metadata.filter(({ leader }) => leader === host).map(({ value }, index) =>

@@ -11,7 +11,8 @@ function drawingOf(mesh) {
   // A worker makes no forecast.
   const without = !status.worker ? mesh.forecast.without_leader :
     mesh.findings.filter(({ alert }) => alert === 'BellwetherNoLeader').flatMap(({ elections }) => elections);
-  const isWanted = ({ name, leader, retried }) => leader !== null || retried || without.includes(name);
+  const isWanted = ({ name, leader, retried, unheard_leader: unheard }) =>
+    leader !== null || Boolean(unheard) || retried || without.includes(name);
   const metadataFor = (isMeant) => mesh.metadata.filter(({ elections }) => elections.some(isMeant));
   // A name that is led without shards is an election, whatever it was before.
   const isLedWhole = (set) => status.elections.some(({ name, leader }) => name === set.name && leader !== null);
@@ -19,10 +20,12 @@ function drawingOf(mesh) {
     const isOfSet = (name) => shards.get(name)?.set === set;
     const isFailing = status.elections.some(({ name, retried }) => retried && isOfSet(name));
     const isLacking = without.some(isOfSet) || set.taken.length > 0 || isFailing;
-    const isIdle = !isLacking && !set.owners.some(Boolean);
+    const isUnheard = status.elections.some((each) => each.unheard_leader && isOfSet(each.name));
+    const isIdle = !isLacking && !isUnheard && !set.owners.some(Boolean);
     const paused = status.elections.filter((each) => each.paused && isOfSet(each.name) && each.shard < set.shards)
       .map(({ shard }) => shard).sort((a, b) => a - b);
-    return { ...set, workers: workerNamesOf(status), isLacking, isIdle, paused, metadata: metadataFor(isOfSet) };
+    const metadata = metadataFor(isOfSet);
+    return { ...set, workers: workerNamesOf(status), isLacking, isIdle, isUnheard, paused, metadata };
   });
   const singles = status.elections.filter(({ name }) => !shards.has(name) && !sets.some((set) => set.name === name));
   const isScheduled = ({ name }) => status.jobs.some(({ election }) => election === name);
@@ -55,6 +58,7 @@ function drawingOf(mesh) {
     leaders: singles.filter((election) => isWanted(election) || !isScheduled(election)).map((election) => ({
       name: election.name,
       leader: election.leader,
+      unheard: election.unheard_leader,
       token: election.token,
       waiting: [...waitingWorkers(status, election), ...election.candidates.filter((name) => name !== election.leader)],
       ofProcesses: election.candidate === 'session',
@@ -90,6 +94,9 @@ function leadersOf(singles, sets, without, elections, paused) {
     ledBy.map(([leader, led]) => `${leader} leads${named(led.map(({ name }) => quoted(name)))}`);
   const owned = sets.reduce((sum, { owners }) => sum + owners.filter(Boolean).length, 0);
   if (owned > 0) parts.push(`${amount(owned, 'shard')} ${owned === 1 ? 'has' : 'have'} an owner`);
+  if (singles.some((each) => each.unheard_leader) || sets.some(({ isUnheard }) => isUnheard)) {
+    parts.push('a node that is not heard here may lead');
+  }
   if (paused.length > 0) parts.push(`${joined(paused.map(quoted))} ${paused.length === 1 ? 'is' : 'are'} paused`);
   return parts.join('; ') || 'no election has a candidate';
 }

@@ -140,9 +140,23 @@ std::vector<Account> Archive::last_accounts() {
 void Archive::write(const Accounts& accounts, std::uint64_t position) {
     if (accounts.empty()) return;
     use([&](AccountFile& file) { file.add(accounts, position); });
+    take_back_losses(accounts);
     unsettled_ += accounts.size();
     is_out_of_date_ = true;
     have_shards_moved_ = have_shards_moved_ || has_shards(accounts);
+}
+
+// A leadership that went on is no change, so nothing else would replace the loss that was shown of it.
+void Archive::take_back_losses(const Accounts& accounts) {
+    for (const Account& account : accounts) {
+        if (!account.is_interruption()) continue;
+        std::vector<Change> losses = *shown_.losses();
+        const auto is_untrue = [&](const Change& loss) {
+            return loss.election == account.election && loss.previous_term == account.previous_term &&
+                   loss.leader.empty();
+        };
+        if (std::erase_if(losses, is_untrue) > 0) shown_.show_losses(std::move(losses));
+    }
 }
 
 void Archive::trim(const NamesInUse& in_use) {
@@ -250,12 +264,14 @@ void Archive::hear(const protocol::HistoryReply& reply) {
 // --- People ---
 
 std::vector<Change> Archive::tell_with_lost(Time now, Accounts accounts) const {
-    for (const auto& [account, last_sign] : lost_) {
+    std::set<protocol::ElectionName> still_supported;
+    for (const auto& [account, last_sign, is_supported] : lost_) {
+        if (is_supported) still_supported.insert(account.election);
         accounts.push_back(account);
         accounts.back().node = setup_.self;
         accounts.back().gap = now - last_sign;
     }
-    return protocol::tell(setup_, accounts);
+    return protocol::tell(setup_, accounts, still_supported);
 }
 
 std::vector<Change> Archive::all_changes(Time now) {

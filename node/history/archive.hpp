@@ -79,6 +79,7 @@ private:
     // Calls it again with an empty history: in a new file if the old one is damaged, in memory if the disk fails.
     void use(const std::function<void(AccountFile&)>& job);
     void write(const Accounts& accounts, std::uint64_t position);
+    void take_back_losses(const Accounts& accounts);
     void ask(protocol::Time now, const std::vector<protocol::NodeId>& nodes);
     void ask(protocol::NodeId node);
     void answer_clients(protocol::Time now);

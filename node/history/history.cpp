@@ -157,7 +157,7 @@ void History::trim(std::set<protocol::ElectionName> in_use) {
 void History::tell_lost() {
     auto lost = recorder_.take_lost();
     if (!lost) return;
-    for (auto& [account, last_sign] : *lost) account.unix_ms = time_of_day_ms_at(last_sign);
+    for (protocol::Recorder::Lost& each : *lost) each.account.unix_ms = time_of_day_ms_at(each.last_sign);
     post([this, lost = std::move(*lost)] { archive_.note_lost(lost); });
 }
 

@@ -111,7 +111,7 @@ void Connection::note(const Attempts::Outcome& outcome) {
     if (!outcome.of_address || is_up()) return refusals_.count("handshakes_failed");
     const Endpoint& address = outcome.of_address->attempt.address;
     const Hindrance why = hindrance_of_handshake(*outcome.of_address, name_of(address));
-    report("handshakes_failed", why.text + ", at " + address.str());
+    report("handshakes_failed", words_for_log(why) + ", at " + address.str());
     refused_ |= outcome.of_address->is_refusal() && why.fault != protocol::LinkFault::other;  // Not by this host.
 }
 

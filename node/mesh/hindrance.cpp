@@ -51,6 +51,10 @@ Hindrance hindrance_of_handshake(const Failure& failure, const std::string& name
     }
 }
 
+std::string words_for_log(const Hindrance& hindrance) {
+    return hindrance.fault == LinkFault::hangs ? "takes connections and does not answer" : hindrance.text;
+}
+
 Hindrance hindrance_of_reaching(const std::optional<Failure>& failure, const std::string& place) {
     const auto unreachable = [&](LinkFault fault, const std::string& why) {
         return Hindrance{.fault = fault, .text = "cannot reach " + place + why, .is_unreachable = true};

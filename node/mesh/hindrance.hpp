@@ -18,6 +18,9 @@ struct Hindrance {
 // `name` is the host as the configuration has it.
 [[nodiscard]] Hindrance hindrance_of_handshake(const Failure& failure, const std::string& name);
 
+// A connection logs its failure by itself, and does not know whether other voters hear that daemon.
+[[nodiscard]] std::string words_for_log(const Hindrance& hindrance);
+
 // "cannot reach PLACE: connection refused". Without a failure it gives no reason.
 [[nodiscard]] Hindrance hindrance_of_reaching(const std::optional<Failure>& failure, const std::string& place);
 

@@ -179,7 +179,7 @@ void PeerLink::report_half_up(protocol::Time now) {
     } else if (report_half_up_at_ <= now) {
         report_half_up_at_ = protocol::never;
         const auto& [up, down] = heartbeats_.is_up() ? std::tie(heartbeats_, votes_) : std::tie(votes_, heartbeats_);
-        const std::string hindrance = down.hindrance().text;
+        const std::string hindrance = words_for_log(down.hindrance());
         refusals_.report("ports_unreachable", heartbeats_.peer(),
                          (hindrance.empty() ? "cannot reach " + down.place() : hindrance) + ", though " + up.place() +
                              " answers: check that firewalls allow both ports of each node");

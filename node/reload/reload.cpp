@@ -13,6 +13,7 @@
 #include "node/mesh/tcp_port.hpp"
 #include "node/reload/restart_order.hpp"
 #include "protocol/base/advice.hpp"
+#include "protocol/base/params.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -42,6 +43,27 @@ bool has_id(const std::vector<NodeConfig>& nodes, protocol::NodeId id) {
 
 bool has_same_voters(const Config& a, const Config& b) {
     return std::ranges::equal(a.voters(), b.voters(), {}, &NodeConfig::id, &NodeConfig::id);
+}
+
+std::string in_effect_now(const std::vector<std::string>& settings) {
+    return fmt::format("in effect now: {}", fmt::join(first_of(settings), ", "));
+}
+
+// Only the protocol knows whether a table has found room, so the lines about the file are corrected afterwards.
+void tell_lack_of_room(std::vector<std::string>& lines, std::vector<std::string> applied,
+                       const std::vector<protocol::ElectionName>& waiting) {
+    if (waiting.empty()) return;
+    std::erase(lines, in_effect_now(applied));
+    std::vector<std::string> tables;
+    for (const protocol::ElectionName& name : waiting) {
+        const std::string& table = tables.emplace_back("elections." + name.str());
+        std::erase_if(applied, [&](const std::string& key) { return key == table || key.starts_with(table + '.'); });
+    }
+    if (!applied.empty()) lines.insert(lines.begin(), in_effect_now(applied));
+    lines.push_back(fmt::format(
+        "not in effect until there is room: {}. This node has {} elections, as many as it may, and may not start again "
+        "meanwhile: see {}",
+        fmt::join(first_of(tables), ", "), protocol::max_elections, protocol::manual::too_many_elections));
 }
 
 }  // namespace
@@ -115,9 +137,8 @@ void Reload::describe_changes(Reading& reading) const {
         lines.push_back(fmt::format("the public keys of {} have changed", fmt::join(first_of(rekeyed), ", ")));
     }
     if (reading.own && reading.own->public_key != own_) lines.emplace_back("this node has a new secret key");
-    if (const auto applied = differences(running_, reading.next); !applied.empty()) {
-        lines.push_back(fmt::format("in effect now: {}", fmt::join(first_of(applied), ", ")));
-    }
+    reading.applied = differences(running_, reading.next);
+    if (!reading.applied.empty()) lines.push_back(in_effect_now(reading.applied));
     if (!has_same_voters(running_, reading.next)) {
         lines.push_back(
             fmt::format("the voters become {}, one after the other: `bellwether status` shows how far that is",
@@ -135,9 +156,8 @@ void Reload::take(const Hands& hands) {
 }
 
 protocol::ControlReply Reload::apply(Reading& reading, const Hands& hands) {
-    auto& [file, next, own, changes, after_restart] = reading;
+    auto& [file, next, own, changes, applied, after_restart] = reading;
     if (!after_restart.empty()) changes.push_back(how_to_restart(next, file, hands.restart_order()));
-    protocol::ControlReply reply = accept_reload(changes);
     gone_.insert(gone_.begin(), running_.nodes.begin(), running_.nodes.end());
     running_ = std::move(next);
     waiting_for_restart_ = std::move(after_restart);
@@ -148,7 +168,8 @@ protocol::ControlReply Reload::apply(Reading& reading, const Hands& hands) {
                  .self = *config.find(self_.name),
                  .own = own ? &*own : nullptr,
                  .after_restart = file.find(self_.name)});
-    return reply;
+    if (hands.tables_without_room) tell_lack_of_room(changes, applied, hands.tables_without_room());
+    return accept_reload(changes);
 }
 
 bool Reload::note_voters(std::vector<protocol::NodeId> voters) {

@@ -61,6 +61,7 @@ public:
         std::function<void(const NewSettings&)> apply;
         std::function<std::vector<std::string>()> restart_order;  // All nodes of the mesh.
         AnswerReload answer;
+        std::function<std::vector<protocol::ElectionName>()> tables_without_room{};  // Asked after `apply`.
     };
     void take(const Hands& hands);
 
@@ -70,7 +71,8 @@ private:
         Config next;  // What the daemon runs with from now on.
         std::optional<KeyPair> own;
         std::vector<std::string> changes;  // One per line, for people.
-        std::vector<std::string> after_restart;  // The settings that need one.
+        std::vector<std::string> applied;  // The settings that need no restart,
+        std::vector<std::string> after_restart;  // and those that do.
     };
     using Queue = ReloadQueue<Reading>;
 

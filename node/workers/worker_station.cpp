@@ -10,6 +10,7 @@
 #include "node/config/setup.hpp"
 #include "node/self_check.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/status/silence.hpp"
 
 namespace bellwether::node {
 
@@ -150,6 +151,7 @@ void WorkerStation::add_connections_to(protocol::Status& status) const {
         peer.security = dialer_.is_open(peer.id) ? "curve" : "none";
         peer.hindrance = std::move(obstacle.text);
         peer.link_fault = obstacle.fault;
+        blame_link_if_heard(status, peer);
     }
 }
 

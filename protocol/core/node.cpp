@@ -104,6 +104,7 @@ Actions& Node::step(Time now, const Event& event) {
     }
     host_.now = std::max(host_.now, now);
     for (Election* election : agenda_.awake()) election->check_clock();
+    if (has_tables_without_room_) create_declared_elections();  // Before the event can give the room to another name.
     const std::size_t known_before = elections_.size();
     std::visit([&](const auto& e) { on(e); }, event);
     // Only after the event: a heartbeat that brings a new name may also put idle ones to use again.

@@ -48,6 +48,7 @@ struct NodeState {
     bool shown_cannot_win_ = false;
     Rehearsal self_test_;
     Term forgotten_term_{};  // The highest one. It is on disk: in its record, until the floor has it.
+    bool has_tables_without_room_ = false;  // Saves each step a look at all tables.
 };
 
 class Node : NodeState {
@@ -143,6 +144,8 @@ private:
     [[nodiscard]] Durable durable() const;
 
     [[nodiscard]] Election* find_or_create(const ElectionName& name);
+    void create_declared_elections();
+    [[nodiscard]] std::vector<ElectionName> tables_without_room() const;
     [[nodiscard]] const ElectionSettings& settings_of_undeclared(const ElectionName& name) const;
 
     // node_shards.cpp

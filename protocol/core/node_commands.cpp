@@ -205,9 +205,28 @@ void Node::on(const Changed& changed) {
         election.change(own != nullptr ? *own : settings_of_undeclared(name), own != nullptr);
     }
     rank_shards_anew();
+    create_declared_elections();
+}
+
+// 13.3. A table that finds no room gets another try in each step.
+void Node::create_declared_elections() {
+    has_tables_without_room_ = false;
     for (const auto& [name, settings] : host_.setup.elections) {
-        if (!elections_.contains(name)) (void)find_or_create(name);
+        if (elections_.contains(name)) continue;
+        if (elections_.size() >= max_elections) make_room();
+        has_tables_without_room_ = elections_.size() >= max_elections;
+        if (has_tables_without_room_) return;
+        (void)find_or_create(name);
     }
+}
+
+std::vector<ElectionName> Node::tables_without_room() const {
+    std::vector<ElectionName> names;
+    if (!has_tables_without_room_) return names;
+    for (const auto& [name, settings] : host_.setup.elections) {
+        if (!elections_.contains(name)) names.push_back(name);
+    }
+    return names;
 }
 
 // 24.4. In quarantine or with new state, it may have forgotten a promise.

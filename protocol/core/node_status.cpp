@@ -6,6 +6,7 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/core/node.hpp"
+#include "protocol/peers/hearsay.hpp"
 #include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/own_work.hpp"
@@ -43,6 +44,13 @@ void add_remarks(PeerStatus& seen, const Host& host, const Peer& peer, Time now)
     }
 }
 
+bool is_heard_elsewhere(const Host& host, const Peer& peer, Time now) {
+    return std::ranges::any_of(host.liveness.peers(), [&](const auto& entry) {
+        const Peer& listener = entry.second;
+        return host.liveness.hears(listener.instance(), now) && has_later_sign(listener, peer, host.params());
+    });
+}
+
 PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
     const NodeId id = peer.last.sender;
     const Member* member = host.setup.find(id);  // A voter that is about to leave may be gone from the file.
@@ -73,6 +81,7 @@ PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
         seen.hears.push_back(ack.peer);
     }
     seen.is_silent = host.is_silent(id);
+    seen.is_heard_elsewhere = (seen.is_silent || !is_received(host, peer, now)) && is_heard_elsewhere(host, peer, now);
     seen.is_unlisted = member == nullptr;
     seen.voter_list = peer.last.voters;
     seen.report = peer.last.report;
@@ -187,6 +196,7 @@ Status Node::status(Time now, const std::optional<ElectionName>& only) const {
     status.wanted_voters = host_.wanted_voters;
     status.established = host_.setup.established;
     status.report = report();
+    status.tables_without_room = tables_without_room();
     status.lease_use = gauge_.worst(now);
     status.change = what_changes_voters();
     status.first_boot_waits_for = missing_for_first_boot(host_, now);

@@ -293,6 +293,8 @@ Holding::Grant Holding::grant(Time lease_until) {
     leader.shown_until.reset();
     const Token token = leader.token();
     const Holder& holder = sessions_.grant(token, lease_until, host_.now);
+    leader.metadata = holder.session.metadata;
+    leader.metadata_version = holder.session.metadata_version;
     service_.note(holder.session);
     decide({.rule = Rule::session_granted,
             .span = holder.valid_until - host_.now,

@@ -35,6 +35,9 @@ struct Leader {
     std::optional<Time> shown_until{};  // The last one that any was shown, known some time after that.
     std::optional<HandOver> handover{};
     bool has_had_long_lease = false;  // So its work is asked to stop before that ends (17.14).
+    // Of the session that was granted token(). It outlasts that session, because the token is announced until the next.
+    std::vector<std::uint8_t> metadata{};
+    std::uint32_t metadata_version{};
 
     [[nodiscard]] Token token() const { return token_of(term, holder); }
     // A process of this host may act on a deadline until then.

@@ -25,6 +25,14 @@ struct KnownLeader {
     [[nodiscard]] NodeId source() const { return told_by == nobody ? node : told_by; }
 };
 
+// A node that this one does not hear, while voters that it hears go on supporting that node (16.7).
+struct UnheardLeader {
+    NodeId node{};
+    std::vector<NodeId> supporters{};
+    Term voted{};  // The lowest term that they have reached.
+};
+[[nodiscard]] UnheardLeader unheard_leader(const Host& host, const Others& others);
+
 // Which of the last leaders have said that their work has stopped, and when the work was last paused. Only operators
 // go by it (24.10). pause.cpp has its functions.
 class PauseWatch {
@@ -70,6 +78,7 @@ public:
     [[nodiscard]] Token highest_claim() const { return highest_claim_; }
     void note_claim(Token token) { highest_claim_ = std::max(highest_claim_, token); }
     void note_parting(Reason why) { why_leader_left_ = why; }
+    void recall_campaign(Term term) { told_term_ = term; }  // The last life of this node has logged that term.
 
     [[nodiscard]] PauseWatch& pauses() { return pauses_; }
     [[nodiscard]] const PauseWatch& pauses() const { return pauses_; }
@@ -85,7 +94,8 @@ public:
     // The next announcement, if one is due: on each change, and after `interval`.
     [[nodiscard]] std::optional<Announcement> next(const Context& context, const KnownLeader& leader, const Own& own,
                                                    Duration interval);
-    void announce(const Context& context, Announcement said, std::uint16_t shards = 0, bool is_paused = false);
+    void announce(const Context& context, Announcement said, std::uint16_t shards = 0, bool is_paused = false,
+                  const UnheardLeader& unheard = {});
     [[nodiscard]] bool has_announced_leader() const { return announced_ && announced_->leader_id != nobody; }
     void repeat() { announced_at_ = long_ago; }  // In this step.
 
@@ -124,7 +134,8 @@ private:
     std::uint64_t seq_;
     Time announced_at_ = long_ago;
     std::optional<Announcement> announced_;
-    RoleName told_role_ = RoleName::follower;  // By the last RoleChange, like the next two.
+    RoleName told_role_ = RoleName::follower;  // By the last RoleChange, like the next three.
+    Term told_term_{};
     NodeId told_leader_{};
     Token told_token_{};
     std::uint64_t leader_changes_ = 0;

@@ -105,7 +105,7 @@ public:
     [[nodiscard]] const Session* front() const;
     // The first that waits, even if its priority is 0, as that of `run` is until its check has passed.
     [[nodiscard]] const Session* first_waiting() const { return queue_.empty() ? nullptr : &queue_.front(); }
-    // The first session, whether it acts or waits: the leader repeats its metadata.
+    // The first session, whether it acts or waits.
     [[nodiscard]] const Session* speaker() const { return holder_ ? &holder_->session : front(); }
 
     // Returns those that wait, and for which this is news. A call of a scheduled job ends in a pause instead.

@@ -49,12 +49,18 @@ std::string Election::name_of(const KnownLeader& leader) const {
     return leader.worker.empty() ? host_.name_of(leader.node) : leader.worker;
 }
 
+// A token goes only with the metadata of its own holder. Before a win, the session that would lead speaks.
 std::uint32_t Election::own_metadata_version() const {
+    if (const auto* leader = std::get_if<Leader>(&role_)) {
+        return leader->metadata.empty() ? host_.own_metadata_version() : leader->metadata_version;
+    }
     const Session* speaker = takes_sessions() ? sessions_.speaker() : nullptr;
     return speaker == nullptr || speaker->metadata.empty() ? host_.own_metadata_version() : speaker->metadata_version;
 }
 
 const std::vector<std::uint8_t>* Election::own_metadata(std::uint32_t version) const {
+    const auto* leader = std::get_if<Leader>(&role_);
+    if (leader != nullptr && !leader->metadata.empty() && leader->metadata_version == version) return &leader->metadata;
     const Session* speaker = takes_sessions() ? sessions_.speaker() : nullptr;
     if (speaker != nullptr && !speaker->metadata.empty() && speaker->metadata_version == version) {
         return &speaker->metadata;
@@ -97,7 +103,8 @@ void Election::announce() {
             said->valid_until = std::min(leader->valid_until, horizon);
         }
     }
-    leader_view_.announce(context(), std::move(*said), service_.shards(), is_work_paused);
+    leader_view_.announce(context(), std::move(*said), service_.shards(), is_work_paused,
+                          known.node == nobody ? unheard_leader(host_, others_) : UnheardLeader{});
 }
 
 // The first thing that keeps this node from leading, as a sentence for people.
@@ -138,6 +145,9 @@ std::string Election::hindrance() const {
     if (host_.cannot_win()) return "its disk does not write, or no majority answers at the vote ports";
     if (leader != nobody) {
         return name_of(known_leader()) + " leads";
+    }
+    if (const NodeId unheard = unheard_leader(host_, others_).node; unheard != nobody) {
+        return "other voters support " + host_.name_of(unheard) + ", which it does not hear";
     }
     if (departure_ && departure_->heir != nobody) {
         return "it has handed over to " + host_.name_of(departure_->heir);
@@ -265,6 +275,11 @@ ElectionStatus Election::status(Time now) const {
         if (status.challenger != nobody) {
             status.challenger_wait = left(std::max(hold_until_, others_.find(status.challenger)->waits_until()));
         }
+    }
+    if (known.node == nobody) {
+        UnheardLeader unheard = unheard_leader(host_, others_);
+        status.unheard_leader = unheard.node;
+        status.supporters = std::move(unheard.supporters);
     }
     const ElectionView* of_leader = view_of_other_leader();
     status.is_lock = sessions_.holds_lock() || (of_leader != nullptr && of_leader->remarks.holds_lock);

@@ -22,7 +22,8 @@ namespace {
 // A node that too few others hear may hear a leader, which has its majority without this one.
 bool follows_all_leaders(const Status& status) {
     const auto& all = status.elections;
-    return std::any_of(all.begin(), all.end(), [](const ElectionStatus& each) { return each.leader != nobody; }) &&
+    const auto may_be_led = [](const auto& each) { return each.leader != nobody || each.unheard_leader != nobody; };
+    return std::any_of(all.begin(), all.end(), may_be_led) &&
            std::none_of(all.begin(), all.end(), [&](const ElectionStatus& each) { return status.lacks_leader(each); });
 }
 
@@ -121,6 +122,27 @@ Finding without_leader(const Status& status, const ElectionGroup& group) {
             "if this lasts, `bellwether status` on the other hosts says what keeps them from leading"};
 }
 
+// An operator who took this for an outage might start the work by hand, beside its leader.
+void look_at_partial_cuts(Findings& found, const Status& status) {
+    std::map<NodeId, std::vector<ElectionName>> led_by;
+    for (const ElectionStatus& election : status.elections) {
+        if (election.unheard_leader != nobody) led_by[election.unheard_leader].push_back(election.name);
+    }
+    for (const auto& [id, names] : led_by) {
+        const std::string leader = status.name_of(id);
+        const std::vector<std::string> supporters = status.names_of(status.find(names.front())->supporters);
+        if (supporters.empty()) continue;
+        found.push_back(Finding{"partial_cut",
+                                status.name + " cannot tell whether " + leader + " leads " +
+                                    quoted_work(status, names) + ": " + joined(supporters) +
+                                    (supporters.size() == 1 ? " still supports " : " still support ") + leader +
+                                    ", but the link between " + leader + " and " + status.name + " is down",
+                                "repair that link, and start no work by hand: `bellwether status` on " +
+                                    supporters.front() + " says which host leads"}
+                            .of(names));
+    }
+}
+
 Finding standing_back(const Status& status, const ElectionStatus& service) {
     std::vector<std::string> hosts = status.names_of(service.standing_back);
     std::ranges::sort(hosts);
@@ -181,6 +203,7 @@ void look_at_leaders(Findings& found, const Status& status) {
                 "without them, and add them later with `bellwether member add`"});
         return;
     }
+    look_at_partial_cuts(found, status);
     const std::size_t linked = may_lead(status) ? status.linked : status.voters_up();
     if (status.is_worker && status.voters == 0) {
         add_to(found, {"no_majority", status.name + " reaches no majority: no voter has accepted it yet",

@@ -165,6 +165,18 @@ Finding unfit_host(const std::string& name, const std::string& output) {
         .on(name);
 }
 
+Finding lack_of_room(const Status& status) {
+    const std::vector<ElectionName>& names = status.tables_without_room;
+    return Finding{"table_without_room",
+                   (names.size() == 1 ? "the table of " : "the tables of ") + quoted_work(status, names) +
+                       (names.size() == 1 ? " is" : " are") + " not in effect on " + status.name + ": it has " +
+                       text(max_elections) + " elections, as many as it may",
+                   std::string{"stop a service or a set of shards, or take the table out and reload. Until then the "
+                               "daemon may not start again: see "} +
+                       manual::too_many_elections}
+        .of(names);
+}
+
 void look_at_settings(Findings& found, const Status& status, const PeerStatus& peer) {
     const std::string remedy = "give all hosts the same file, and run `bellwether reload` on each";
     if (!peer.same_membership) {
@@ -188,7 +200,7 @@ void look_at_peer(Findings& found, const Status& status, const PeerStatus& peer)
         // A daemon that was killed counts as heard for one more lease.
         const bool may_be_down = (peer.is_silent || !peer.link_up) && remedy_for_running(status, peer).empty();
         add_to(found, {"connection_fails", "a connection fails to " + peer.name + ": " + without_colon(peer.hindrance),
-                       may_be_down ? remedy_for_silent(status, peer, /*runs=*/false)
+                       may_be_down ? remedy_for_silent(status, peer, peer.is_heard_elsewhere)
                                    : "check the addresses and the key of " + peer.name +
                                          ", and the firewall for both of its ports"});
         found.back() = std::move(found.back()).about_voter(peer.name, text(peer.link_fault));
@@ -266,6 +278,7 @@ void look_at_self(Findings& found, const Status& status) {
              name + " has new settings that wait for a restart: " + joined(status.waiting_for_restart),
              "if they are not meant, restore the file and reload; otherwise `bellwether reload` says how to restart"});
     }
+    if (!status.tables_without_room.empty()) found.push_back(lack_of_room(status));
     if (!status.refused_reload.empty() && !status.has_self_report()) {
         found.push_back(finding_of(name, {"reload_refused", status.refused_reload}));
     }

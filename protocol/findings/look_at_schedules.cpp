@@ -77,38 +77,53 @@ struct RunFault {
     std::string cause{};
 };
 
+// Of a run that has no exit status. Nothing for any other result.
+std::optional<RunFault> fault_without_end(const std::string& result, const std::string& host) {
+    const std::string look_there = "see on " + host + " how much of its work is done";
+    if (result == "interrupted") return RunFault{" was interrupted", look_there};
+    // A host that is only cut off may have finished the run, and reports that when it is back.
+    const std::string wait_or_look = "the run may have succeeded, so repeat nothing until you can " + look_there;
+    if (result == "unknown")
+        return RunFault{" has no known result", wait_or_look, host + " is cut off, or has lost its process or daemon"};
+    if (result == "claimed") return RunFault{" was claimed, and is not known to have started", wait_or_look};
+    return std::nullopt;
+}
+
 // An observer learns of an end only after some seconds, and a node that cannot ask the others may never.
 std::optional<RunFault> fault_of_last_run(const Status& status, const JobStatus& job) {
-    const std::string look_there = "see on " + job.host + " how much of its work is done";
     if (job.is_out_of_memory) return RunFault{" was killed for lack of memory", "give it more memory"};
     if (job.was_stuck) return RunFault{" was stuck", "its output shows where it hung"};
     if (job.result == "failed")
         return RunFault{" ended with status " + std::to_string(job.exit_status), "its output says why"};
-    if (job.result == "interrupted") return RunFault{" was interrupted", look_there};
-    if (!status.voter || job.is_uncertain || is_heard_only_by_others(status, job.host)) return std::nullopt;
-    // A host that is only cut off may have finished the run, and reports that when it is back.
-    const std::string wait_or_look = "the run may have succeeded, so repeat nothing until you can " + look_there;
-    if (job.result == "unknown")
-        return RunFault{" has no known result", wait_or_look,
-                        job.host + " is cut off, or has lost its process or daemon"};
-    if (job.result == "claimed") return RunFault{" was claimed, and is not known to have started", wait_or_look};
-    return std::nullopt;
+    const bool would_know_end = status.voter && !job.is_uncertain && !is_heard_only_by_others(status, job.host);
+    return would_know_end || job.result == "interrupted" ? fault_without_end(job.result, job.host) : std::nullopt;
+}
+
+// Only a run with an exit status is called failed.
+std::string series_of_runs(const JobStatus& job, bool adds_lost_run) {
+    const std::uint64_t runs = job.failures_in_a_row + (adds_lost_run ? 1 : 0);
+    if (runs < 2) return "";
+    const bool have_all_failed = job.unfinished_in_a_row == 0 && !adds_lost_run;
+    return text(runs) + " runs in a row " + (have_all_failed ? "failed" : "are not known to have succeeded");
 }
 
 void look_at_last_run(Findings& found, const Status& status, const JobStatus& job) {
-    const auto run_of = [&](const std::string& slot) { return "the run of " + job.election.str() + " for " + slot; };
-    const auto in_a_row = [](std::uint64_t runs) { return runs < 2 ? "" : text(runs) + " runs in a row failed"; };
+    const auto end_of = [&](const std::string& slot, const RunFault& fault, const std::string& host) {
+        return with_detail("the run of " + job.election.str() + " for " + slot + fault.how + " on " + host,
+                           fault.cause);
+    };
     if (const auto fault = fault_of_last_run(status, job)) {
         const bool is_lost = job.result == "unknown" || job.result == "claimed";
-        const std::string end = with_detail(run_of(job.slot_text) + fault->how + " on " + job.host, fault->cause);
-        const std::string sentence = with_detail(end, in_a_row(job.failures_in_a_row + (is_lost ? 1 : 0)));
+        const std::string sentence = with_detail(end_of(job.slot_text, *fault, job.host), series_of_runs(job, is_lost));
         found.push_back(of_job(status, job, "last_run_failed", sentence, fault->first_step,
                                make_up_by(job, job.make_up_run, job.again_run)));
     } else if (job.failures_in_a_row > 0 && job.result != "succeeded") {
-        const std::string end = with_detail(run_of(job.failed_slot_text) + " failed on " + job.failed_host,
-                                            in_a_row(job.failures_in_a_row));
+        const RunFault earlier =
+            fault_without_end(job.failed_result, job.failed_host).value_or(RunFault{" failed", "its output says why"});
+        const std::string end = with_detail(end_of(job.failed_slot_text, earlier, job.failed_host),
+                                            series_of_runs(job, /*adds_lost_run=*/false));
         const std::string sentence = with_detail(end, "the next one has begun on " + job.host);
-        found.push_back(of_job(status, job, "last_run_failed", sentence, "its output says why", std::nullopt));
+        found.push_back(of_job(status, job, "last_run_failed", sentence, earlier.first_step, std::nullopt));
     }
 }
 
@@ -174,7 +189,7 @@ void look_at_callers(Findings& found, const Status& status, const JobStatus& job
         const std::string hosts = joined(job.standing_back);
         add_to(found, {"stands_back",
                        hosts + (job.standing_back.size() == 1 ? " stands" : " stand") + " back from " +
-                           quoted_work(name) + ": its last two runs failed there, so other hosts go first",
+                           quoted_work(name) + ": its last two runs there did not succeed, so other hosts go first",
                        "repair what made it fail on " + hosts + "; this ends a day after the last failure"});
     }
     if (job.disagreement.empty()) return;

@@ -62,7 +62,10 @@ void look_at_silence(Findings& found, const Status& status) {
     SilentHosts workers = silent;
     for (const PeerStatus& peer : status.peers) {
         const bool is_silent = workers.erase(peer.id) > 0;
-        if (is_silent && !peer.leaving) found.push_back(silence_of_hosts(status, {*silent.find(peer.id)}, silent));
+        if (!is_silent || peer.leaving) continue;
+        found.push_back(silence_of_hosts(status, {*silent.find(peer.id)}, silent));
+        // Its work stays where it is, if a majority hears it.
+        if (peer.is_heard_elsewhere) found.back().sentence = peer.name + " is silent here, though other voters hear it";
     }
     if (workers.size() > most_silent_workers_apart) return found.push_back(silence_of_hosts(status, workers, silent));
     for (const auto& worker : workers) found.push_back(silence_of_hosts(status, {worker}, silent));

@@ -131,7 +131,9 @@ std::string cause_and_outcome(const std::string& sentence) {
 Duration time_since_loss(const Status& status, const Loss& loss) {
     if (loss.kind != LossKind::leader_died || loss.hosts.empty()) return loss.ago;
     const auto host = std::ranges::find(status.peers, loss.hosts.front(), &PeerStatus::name);
-    return host == status.peers.end() ? loss.ago : std::max(loss.ago, host->heard_ago.value_or(loss.ago));
+    const Duration silence = host == status.peers.end() ? loss.ago : host->heard_ago.value_or(loss.ago);
+    // A much longer silence began with a cut link, while the host still led.
+    return silence > loss.ago + status.lease + brief_gap ? loss.ago : std::max(loss.ago, silence);
 }
 
 Finding finding_of(const Status& status, const Loss& loss) {

@@ -76,8 +76,21 @@ bool is_forgotten(const Status& status, const Change& change) {
     });
 }
 
+// The change rests on nothing but a silence, and a node that heard more may know better.
+bool is_only_presumed(const Change& change) {
+    return change.leader.empty() && (change.cause == Cause::silent || change.cause == Cause::ended);
+}
+
+// That leader is heard in the same term, or other voters still support it.
+bool is_contradicted(const Status& status, const Change& change) {
+    const ElectionStatus* election = is_only_presumed(change) ? status.find(change.election) : nullptr;
+    if (election == nullptr) return false;
+    if (election->unheard_leader != nobody) return status.name_of(election->unheard_leader) == change.previous;
+    return election->leader != nobody && term_of(election->token) == change.previous_term;
+}
+
 bool still_counts(const Status& status, const Change& change, std::uint64_t unix_ms) {
-    if (is_forgotten(status, change)) return false;
+    if (is_forgotten(status, change) || is_contradicted(status, change)) return false;
     if (is_loss_within(loss_memory, change, unix_ms)) return true;
     const ElectionStatus* election = change.cause == Cause::job_failed ? status.find(change.election) : nullptr;
     return election != nullptr && status.name_of(election->waiting_node) == change.previous &&
@@ -156,15 +169,19 @@ std::vector<Change> losses_to_keep(const std::vector<Change>& changes, const std
     constexpr std::size_t of_each_election = 8;
     const auto end_of = [](const Change& change) { return std::pair{change.election, change.previous_term}; };
     std::set<std::pair<ElectionName, Term>> told;
+    std::set<std::pair<ElectionName, Term>> let_go;
     std::vector<const Change*> all;
     for (const Change& change : changes) {
+        if (change.cause == Cause::session_ended) let_go.insert(end_of(change));
         // `changes` may lack the account of the leader that went, which alone knows of its process.
         if (!loss_by(change) && change.cause == Cause::session_ended) continue;
         told.insert(end_of(change));
         all.push_back(&change);
     }
     for (const Change& change : kept) {
-        if (!told.contains(end_of(change))) all.push_back(&change);
+        const bool is_outdated =
+            told.contains(end_of(change)) || (is_only_presumed(change) && let_go.contains(end_of(change)));
+        if (!is_outdated) all.push_back(&change);
     }
     std::erase_if(all, [&](const Change* change) {
         return !is_loss_within(change->cause == Cause::job_failed ? failure_memory : loss_memory, *change, unix_ms);

@@ -23,6 +23,8 @@ std::optional<MeshForecast> forecast_of(const Status& status) {
     MeshForecast forecast{.survivable_failures = expected.survivable_failures, .without_leader = {}, .deaths = {}};
     for (const ElectionStatus& election : status.elections) {
         if (status.lacks_leader(election)) forecast.without_leader.push_back(election.name.str());
+        // This node cannot see how many voters that leader could spare.
+        if (election.unheard_leader != nobody) forecast.survivable_failures = 0;
     }
     for (const Death& death : expected.deaths) {
         HostDeath of_host{.host = status.name_of(death.voter), .has_quorum = death.has_quorum, .changes = {}};

@@ -148,17 +148,21 @@ std::vector<std::string> what_is_missing(const Status& status) {
     }
     const SilentHosts silent = silent_hosts(status);
     std::vector<ElectionName> stopped;
+    std::vector<ElectionName> unheard;
     for (const ElectionStatus& election : status.elections) {
         const bool is_taken = !election.set.empty() && election.shards == 0;
         const bool fails = election.keeps_failing || fails_on_leader(status, election);
         const bool runs = election.leader != nobody && !silent.contains(election.leader) && !fails && !is_taken;
-        if (election.required && !election.is_paused && !runs) stopped.push_back(election.name);
+        if (!election.required || election.is_paused || runs) continue;
+        (election.unheard_leader == nobody ? stopped : unheard).push_back(election.name);
     }
     for (const ElectionGroup& work : status.grouped(stopped)) {
         missing.push_back(work.label +
                           (work.elections.size() == 1 ? " is required, and does" : " are required, and do") +
                           " not run");
     }
+    if (!unheard.empty())
+        missing.push_back(status.name + " cannot tell whether a host runs " + status.label_of(unheard));
     return missing;
 }
 

@@ -10,9 +10,6 @@ namespace bellwether::protocol {
 
 namespace {
 
-// A mesh that works has a leader again much sooner.
-constexpr Duration long_absence = 1500ms;
-
 // A daemon that cannot write to its disk leaves, too.
 bool tells_of_clean_stop(const Heartbeat& heartbeat) {
     return heartbeat.leaving && std::ranges::count(heartbeat.report.troubles, "disk_fails", &Trouble::code) == 0;
@@ -114,7 +111,7 @@ void Recorder::see(Time now, const Decision& d) {
 // No announcement will follow, so the end of the last leadership is told now. Most elections come again, and then their
 // last leader is worth knowing. So only the track that was unused for longest makes room.
 void Recorder::note_forgotten(Time now, Track& track) {
-    if (track.loss && !track.loss->is_told && track.leader != nobody) tell_absence(now, *track.loss);
+    if (track.loss && track.loss->is_to_be_told() && track.leader != nobody) tell_absence(now, *track.loss);
     if (tracks_.size() <= 2 * max_elections) return;
     tracks_.erase(std::ranges::min_element(tracks_, {}, [](const auto& each) { return each.second.announced_at; }));
 }
@@ -122,7 +119,15 @@ void Recorder::note_forgotten(Time now, Track& track) {
 void Recorder::see(Time now, const Announce& announce) {
     const Announcement& said = announce.announcement;
     const Term term = term_of(said.token);
-    if (said.leader_id != nobody && term == Term{}) return;  // Only others hear it, so its term is not known here.
+    if (now >= ask_again_at_) {
+        ask_again_at_ = never;
+        has_returned_ = true;
+    }
+    if (said.leader_id != nobody && term == Term{}) {  // Only others hear it, so its term is not known here.
+        const auto known = tracks_.find(said.election);
+        if (known != tracks_.end() && known->second.loss) follow_supporters(now, announce, known->second);
+        return;
+    }
     Track& track = tracks_[said.election];
     if (said.leader_id != nobody || announce.shards != 0) track.shards = announce.shards;
     track.is_paused = announce.is_paused;
@@ -135,8 +140,10 @@ void Recorder::see(Time now, const Announce& announce) {
             if (session_end != Cause::unknown && !is_planned(session_end)) tell_absence(now, *track.loss);
         } else if (track.leader != nobody && !track.loss->is_told) {
             look_around(now, track);
-            if (now >= track.loss->noticed + long_absence) tell_absence(now, *track.loss);
         }
+        follow_supporters(now, announce, track);
+        if (track.leader != nobody && track.loss->is_to_be_told() && now >= track.loss->noticed + long_absence)
+            tell_absence(now, *track.loss);
     } else if (said.leader_id != track.leader || term != track.term) {
         find(now, announce, track);
     } else {
@@ -197,7 +204,9 @@ std::optional<std::vector<Recorder::Lost>> Recorder::take_lost() {
     std::vector<Lost> lost;
     for (const auto& [election, track] : tracks_) {
         if (track.leader == nobody || !track.loss || !track.loss->last_sign) continue;
-        lost.push_back({.account = track.loss->account, .last_sign = *track.loss->last_sign - track.loss->unread_for});
+        lost.push_back({.account = track.loss->account,
+                        .last_sign = *track.loss->last_sign - track.loss->unread_for,
+                        .is_supported = track.loss->supported_at.has_value()});
         lost.back().account.ballots = track.ballots;
     }
     return lost;
@@ -207,7 +216,7 @@ std::vector<Account> Recorder::take() { return std::exchange(told_, {}); }
 
 std::vector<Account> Recorder::take_last(Time now) {
     for (auto& [election, track] : tracks_) {
-        if (track.loss && !track.loss->is_told && track.leader != nobody) tell_absence(now, *track.loss);
+        if (track.loss && track.loss->is_to_be_told() && track.leader != nobody) tell_absence(now, *track.loss);
     }
     return take();
 }

@@ -54,6 +54,7 @@ public:
     struct Lost {
         Account account{};
         Time last_sign{};  // Of the last leader.
+        bool is_supported{};  // Other voters still support that leader, so it may lead on.
     };
     [[nodiscard]] std::optional<std::vector<Lost>> take_lost();
 
@@ -68,6 +69,9 @@ public:
     [[nodiscard]] bool take_return() { return std::exchange(has_returned_, false); }
 
 private:
+    // A mesh that works has a leader again much sooner.
+    static constexpr Duration long_absence = 1500ms;
+
     struct Sight {
         Time heard = long_ago;
         Incarnation life{};
@@ -94,6 +98,11 @@ private:
         Duration unread_for{};  // So long that sign may have waited in a socket, while this node was frozen.
         bool is_told{};
         Account account{};
+        // Other voters still support the last leader, and did so at this time. No loss is told meanwhile.
+        std::optional<Time> supported_at{};
+        std::optional<Term> term_of_supporters{};  // When they were first seen to. A higher one is a new election.
+
+        [[nodiscard]] bool is_to_be_told() const { return !is_told && !supported_at; }
     };
     // A takeover from a worker that fell silent. That worker may still say why it has stopped.
     struct Takeover {
@@ -134,6 +143,7 @@ private:
     void find(Time now, const Announce& announce, Track& track);
     void note_grant(Time now, const Decision& grant, Track& track);
     void note_kill(const Decision& kill, Track& track);
+    void follow_supporters(Time now, const Announce& announce, Track& track);
     void tell_absence(Time now, Loss& loss);
     void suspect_brief_leader(Time now, Track& track);
     void look_around(Time now, Track& track);
@@ -167,6 +177,7 @@ private:
     Past past_;  // Without its accounts, which are in the tracks.
     std::map<NodeId, Sight> voters_;  // The others, of the file and of the list.
     bool has_returned_ = false;
+    Time ask_again_at_ = never;  // By then the voters that saw a leader go have written their accounts.
     Pause pause_;
     SessionWitness sessions_;
     std::map<ElectionName, Track> tracks_;

@@ -105,9 +105,33 @@ void Recorder::look_around(Time now, Track& track) {
     known = std::move(absent);
 }
 
+// 16.7. Behind a partial cut, this node sees the end of a leadership only when the supporters give it up.
+void Recorder::follow_supporters(Time now, const Announce& announce, Track& track) {
+    Loss& loss = *track.loss;
+    const Cause cause = loss.account.cause;
+    const bool is_presumed = cause == Cause::silent || cause == Cause::ended || cause == Cause::unknown;
+    if (is_presumed && track.leader != nobody && announce.unheard_leader == track.leader) {
+        if (!loss.term_of_supporters) loss.term_of_supporters = std::max(track.term, announce.term_of_supporters);
+        if (announce.term_of_supporters <= *loss.term_of_supporters) {
+            is_lost_new_ |= !std::exchange(loss.supported_at, now);
+            return;
+        }
+    }
+    if (!loss.supported_at) return;
+    // The supporters had heard the leader within a lease. Only they know why it has gone, if they can still be asked.
+    loss.last_sign = std::max(loss.last_sign.value_or(long_ago), *loss.supported_at - setup_.params.lease);
+    loss.supported_at.reset();
+    loss.noticed = now;
+    ask_again_at_ = now + 2 * long_absence;
+    loss.account.unix_ms = 0;
+    if (hears_quorum(now)) loss.account.cause = Cause::unknown;
+    is_lost_new_ = true;
+}
+
 void Recorder::find(Time now, const Announce& announce, Track& track) {
     const Announcement& said = announce.announcement;
     if (!track.loss) lose(now, said, track);
+    follow_supporters(now, announce, track);
     const Loss& loss = *track.loss;
     Account account = loss.account;
     account.unix_ms = 0;

@@ -215,6 +215,13 @@ std::set<ElectionName> Ledger::jobs() const {
 
 Records Ledger::of(const ElectionName& election) const { return records_in(claims_, election); }
 
+std::vector<ElectionName> Ledger::marked_names() const {
+    std::vector<ElectionName> names;
+    names.reserve(marks_.size());
+    for (const auto& [election, marks] : marks_) names.push_back(election);
+    return names;
+}
+
 Records Ledger::marks_of(const ElectionName& election) const { return records_in(marks_, election); }
 
 std::vector<ElectionName> Ledger::paused_names() const {

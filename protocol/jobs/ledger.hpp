@@ -75,6 +75,7 @@ public:
     [[nodiscard]] std::vector<ElectionName> shown_jobs(TimeOfDay now, const Declared& declared = {}) const;
     [[nodiscard]] std::set<ElectionName> jobs() const;
     [[nodiscard]] Records of(const ElectionName& election) const;  // Without its marks.
+    [[nodiscard]] std::vector<ElectionName> marked_names() const;  // Sorted.
     [[nodiscard]] Records marks_of(const ElectionName& election) const;
     [[nodiscard]] TimeOfDay dropped_until(const ElectionName& election) const;  // As its mark says; 0 without one.
     [[nodiscard]] std::vector<ElectionName> paused_names() const;  // Sorted.

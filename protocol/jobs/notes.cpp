@@ -133,7 +133,7 @@ void Jobs::add_to(Status& status, Moment now, const std::optional<ElectionName>&
                                .period_s = static_cast<std::uint64_t>(call.slot.period.count()),
                                .result = "none"});
     }
-    hide_retired(status, ledger_);
+    hide_retired(status, ledger_, now.time_of_day);
 }
 
 RunList Jobs::runs(const ElectionName& election, const Status& status, Moment now) const {

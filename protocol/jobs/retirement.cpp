@@ -24,6 +24,8 @@ std::string sign_of_use(const Status& status, const ElectionName& name) {
         if (election.name != name && election.set != name.view()) continue;
         if (election.leader != nobody)
             return "runs on " + status.name_of(election.leader) + ": let a job finish, and stop it on all hosts";
+        if (election.unheard_leader != nobody)
+            return "may run on " + status.name_of(election.unheard_leader) + ", which this node does not hear";
         if (election.is_paused) return "is paused: remove it from all hosts, and resume it";
         if (election.required) return "is required: take `required` out of its table, and reload";
         if (election.is_retried)
@@ -66,7 +68,7 @@ Records open_retirements(const Ledger& ledger, const ElectionName& name) {
     return marks;
 }
 
-void hide_retired(Status& status, const Ledger& ledger) {
+void hide_retired(Status& status, const Ledger& ledger, TimeOfDay now) {
     std::set<ElectionName> names;
     const auto consider = [&](const ElectionName& name) {
         if (is_retired(name, status, ledger)) names.insert(name);
@@ -74,6 +76,12 @@ void hide_retired(Status& status, const Ledger& ledger) {
     for (const JobStatus& job : status.jobs) consider(job.election);
     for (const ShardSet& set : status.shard_sets) consider(set.name);
     for (const ElectionStatus& election : status.elections) consider(election.name);
+    // The node may have dropped an idle election whose faults the history still reports, though never for this long.
+    const auto is_recent = [&](const Record* mark) { return now < mark->mark.made_at + std::chrono::hours{1}; };
+    for (const ElectionName& name : ledger.marked_names()) {
+        if (!names.contains(name) && std::ranges::any_of(open_retirements_named(ledger, name), is_recent))
+            consider(name);
+    }
     if (names.empty()) return;
 
     std::erase_if(status.jobs, [&](const JobStatus& job) { return names.contains(job.election); });

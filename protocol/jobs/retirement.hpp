@@ -17,6 +17,6 @@ namespace bellwether::protocol::jobs {
 // The retirements that have not ended, of this name and of the set that it may be a shard of.
 [[nodiscard]] Records open_retirements(const Ledger& ledger, const ElectionName& name);
 
-void hide_retired(Status& status, const Ledger& ledger);
+void hide_retired(Status& status, const Ledger& ledger, TimeOfDay now);
 
 }  // namespace bellwether::protocol::jobs

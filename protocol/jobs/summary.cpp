@@ -80,7 +80,9 @@ void add_failures(JobStatus& job, const Records& records, const Setup& setup, Ti
     if (!failures.empty()) {
         job.failed_slot_text = failures.front()->slot.text();
         job.failed_host = host_name(setup, *failures.front());
+        job.failed_result = result_of(*failures.front(), Token{});
     }
+    for (const Record* run : failures) job.unfinished_in_a_row += run->stage == Stage::ended ? 0U : 1U;
     for (const Record* run : runs_of_hosts_that_stand_back(records, now)) {
         if (!is_of_gone_worker(*run, workers)) job.standing_back.push_back(host_name(setup, *run));
     }

@@ -112,6 +112,8 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.time("lost_session_left_ms", election.lost_session_left, 1ms);
     map.field("lock", election.is_lock);
     map.field("lock_awaits_undrain", election.lock_awaits_undrain);
+    map.node("unheard_leader", election.unheard_leader);
+    map.nodes("supporters", election.supporters);
     if (!map.has_workers()) return;
     map.field("ready_workers", election.ready_workers);
     map.nodes("successors", election.successors);
@@ -154,6 +156,7 @@ void status_fields(auto& map, MaybeConst<PeerStatus> auto& peer) {
     map.word("link_fault", peer.link_fault, LinkFault::other_mode);
     map.field("unlisted", peer.is_unlisted);
     map.field("silent", peer.is_silent);
+    map.field("heard_elsewhere", peer.is_heard_elsewhere);
     if (map.has_workers()) map.field("serves_workers", peer.serves_workers);
 }
 
@@ -215,6 +218,8 @@ void status_fields(auto& map, MaybeConst<JobStatus> auto& job) {
     map.field("failures_in_a_row", job.failures_in_a_row);
     map.field("failed_slot_text", job.failed_slot_text);
     map.field("failed_host", job.failed_host);
+    map.field("failed_result", job.failed_result);
+    map.field("unfinished_in_a_row", job.unfinished_in_a_row);
     map.field("standing_back", job.standing_back);
     map.field("can_make_up", job.can_make_up);
     map.field("again_run", job.again_run);
@@ -315,6 +320,7 @@ void status_fields(auto& map, MaybeConst<Status> auto& status) {
     map.field("namesakes", status.namesakes);
     map.field("waiting_for_restart", status.waiting_for_restart);
     map.field("refused_reload", status.refused_reload);
+    map.field("tables_without_room", status.tables_without_room);
     map.field("stays_drained", status.stays_drained);
     map.derived("unfit", status.condition.health != Health::passes);
     status_fields(map, status.condition);

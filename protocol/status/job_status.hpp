@@ -45,6 +45,8 @@ struct JobStatus {
     std::string again_run{};
     std::string again_missed{};
     std::string again_overdue{};
+    std::string failed_result{};  // Of the run of `failed_slot_text`, as `result`. Daemons up to 0.10.0 do not say.
+    std::uint64_t unfinished_in_a_row{};  // Those of `failures_in_a_row` that were interrupted, or have no known end.
 
     [[nodiscard]] bool is_overdue() const { return overdue_after_s != 0 && without_success_s > overdue_after_s; }
 };

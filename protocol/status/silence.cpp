@@ -28,6 +28,13 @@ std::size_t voters_answering(const Status& status) {
     return status.voters_up() - static_cast<std::size_t>(std::ranges::count_if(status.peers, is_missed));
 }
 
+void blame_link_if_heard(const Status& status, PeerStatus& peer) {
+    const bool runs = peer.is_heard_elsewhere || (status.hears(peer) && !peer.is_silent);
+    if (peer.link_fault != LinkFault::hangs || !runs) return;
+    peer.link_fault = LinkFault::other;
+    peer.hindrance = "takes connections, but no data come through";
+}
+
 Status without_silences(Status status) {
     for (PeerStatus& peer : status.peers) peer.is_silent = false;
     for (WorkerStatus& worker : status.workers.named) worker.silent_for = {};

@@ -18,4 +18,8 @@ using SilentHosts = std::map<NodeId, Duration>;
 // For warnings, which wait for the end of the lease: the same status, as if no host were silent before that.
 [[nodiscard]] Status without_silences(Status status);
 
+// From one end, a link that loses its data looks like a daemon that hangs. If this node or another voter hears that
+// daemon, this corrects the hindrance.
+void blame_link_if_heard(const Status& status, PeerStatus& peer);
+
 }  // namespace bellwether::protocol

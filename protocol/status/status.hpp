@@ -78,6 +78,10 @@ struct ElectionStatus {
     Duration lost_session_left{};  // `session` is gone or silent, and its work may still act for so long.
     bool is_lock{};  // The leader holds this election as a lock, as far as this node hears that host.
     bool lock_awaits_undrain{};  // All its sessions here are locks, and wait only for the end of this host's drain.
+    // This node knows no leader, but these voters support a node that they hear and this one does not. So that node
+    // may lead. The rest of its majority is out of sight.
+    NodeId unheard_leader{};
+    std::vector<NodeId> supporters{};
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -131,6 +135,7 @@ struct PeerStatus {
     bool serves_workers{};
     bool is_silent{};  // Its heartbeats are missing (2.9), though its lease may still run.
     bool is_unreachable{};  // `hindrance` is that no connection comes about. Only the log of this node reads it.
+    bool is_heard_elsewhere{};  // Another voter has heard it well after this node last did, so the link is at fault.
 
     // By its last heartbeat, it hears that node.
     [[nodiscard]] bool acknowledges(NodeId node) const;
@@ -351,6 +356,7 @@ struct Status {
     Token tokens_up_to{};  // No side has given a higher token, as far as this node has heard.
     bool established = true;  // As in the file that it runs with. Daemons up to 0.8.0 do not say.
     std::size_t job_records_of_workers{};  // Among `job_records`.
+    std::vector<ElectionName> tables_without_room{};  // The file declares them, and this node is at `max_elections`.
 
     // "" for `nobody`. It knows the workers of `workers.named`, too. A node without a name in the configuration is
     // shown by its number.
@@ -384,11 +390,11 @@ struct Status {
     [[nodiscard]] bool has_applicant(const ElectionStatus& election) const;
     // Its leader is a scheduled job, or was. Such a job needs no successor, and no leader between its runs.
     [[nodiscard]] bool is_scheduled(const ElectionStatus& election) const;
-    // It should have a leader, and has none. Paused work should have none.
+    // It should have a leader, and has none. Paused work should have none, and an unheard leader may lead.
     [[nodiscard]] bool lacks_leader(const ElectionStatus& election) const;
     // No process is a candidate for it anywhere, and none is required.
     [[nodiscard]] bool is_idle(const ElectionStatus& election) const {
-        return election.leader == nobody && !lacks_leader(election);
+        return election.leader == nobody && election.unheard_leader == nobody && !lacks_leader(election);
     }
 };
 

@@ -37,6 +37,9 @@ struct Announce {
     std::uint16_t shards{};  // The election is one of so many; 0: it is no shard. For the history.
     Incarnation life{};  // Of the leader, if that is a worker. Likewise.
     bool is_paused{};  // By an operator. Likewise.
+    // No leader is announced, but other voters support this node, and have voted up to this term. Likewise.
+    NodeId unheard_leader{};
+    Term term_of_supporters{};
 };
 
 // Show no subscriber this deadline, the last one announced, from now on. The event Hidden follows, sooner or later.

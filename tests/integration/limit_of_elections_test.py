@@ -105,13 +105,10 @@ class AllInUse(harness.TestCase):
         mesh, spare = self.fill("a")
         a = mesh["a"]
 
-        def is_listed_after_reload():
-            a.reload(mesh.file() + MAILER)
-            return '"mailer"' in a.cli("status", "--json", status=None).out
-
-        self.assertFalse(is_listed_after_reload())
+        self.assertIn("not in effect until there is room: elections.mailer", a.reload(mesh.file() + MAILER))
+        self.assertEqual(a.until_finding("table_without_room")["elections"], ["mailer"])
         spare.close()
-        until(is_listed_after_reload, "the table has found room", pause=1)
+        until(lambda: a.election("mailer"), "the table has found room", pause=1)
         a.restart()
         self.assertTrue(a.election("mailer")["required"])
 

@@ -1,5 +1,6 @@
 """Hosts as network namespaces around a switch that can fail. No packet leaves them."""
 
+import itertools
 import os
 import shutil
 import subprocess
@@ -21,10 +22,14 @@ _PACKAGES = {"ip": "iproute2", "nft": "nftables"}
 _RULES = """table bridge faults {
     set cut { type ipv4_addr; flags timeout; }
     set blocked { type ipv4_addr . inet_service; }
+    set parted { type ipv4_addr . ipv4_addr; }
+    set muted { type ipv4_addr . ipv4_addr; }
     set forgotten { type ipv4_addr . inet_service . ipv4_addr . inet_service; }
     chain arriving {
         type filter hook prerouting priority 0; ip saddr @cut drop; ip daddr @cut drop
         ip daddr . tcp dport @blocked drop
+        ip saddr . ip daddr @parted drop
+        ip saddr . ip daddr @muted tcp flags & psh == psh drop
         ip saddr . tcp sport . ip daddr . tcp dport @forgotten drop
     }
 }"""
@@ -127,8 +132,14 @@ class Lan:
         timeout = f" timeout {round(seconds * 1000)}ms" if seconds else ""
         self._nft(f"add element bridge faults cut {{ {', '.join(self.addresses[name] + timeout for name in names)} }}")
 
+    def cut_links(self, links: Iterable[Iterable[str]], only_data: bool = False) -> None:
+        """Until heal(), between each of these pairs of hosts. With `only_data`, connections still come about."""
+        ends = [f"{self.addresses[one]} . {self.addresses[other]}" for link in links
+                for one, other in itertools.permutations(link)]
+        self._nft(f"add element bridge faults {'muted' if only_data else 'parted'} {{ {', '.join(ends)} }}")
+
     def heal(self) -> None:
-        self._nft("flush set bridge faults cut")
+        self._nft("\n".join(f"flush set bridge faults {name}" for name in ("cut", "parted", "muted")))
 
     def forget_connections(self) -> None:
         """Like a NAT that has restarted, drops all packets of the present TCP connections. New ones pass."""

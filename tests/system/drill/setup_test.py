@@ -41,6 +41,17 @@ def start_anew(node, file, *flags):
     node.start(*flags, file=file)
 
 
+class PartialCuts(harness.TestCase):
+    @fault("partial_cut", 'e cannot tell whether a leads "default": c still supports a, but the link between a and e',
+           "repair that link, and start no work by hand", "LinkDown", asked="e", nodes="a b c d e", work="", lan=True,
+           synced=False)
+    def test_only_one_host_hears_both_sides(stage, a, b, c, d, e):
+        stage.mesh.lan.cut_links(["ad", "ae", "bd", "be"])
+        commands = yield
+        assert "a leads" in c.run(*commands[0].split()).text
+        stage.mesh.lan.heal()
+
+
 class Firewalls(harness.TestCase):
     @fault("node_silent", "c has been silent .*no answer", "no firewall closes its two ports", "LinkDown", asked="a b",
            lan=True, names=True)

@@ -44,5 +44,22 @@ class Limits(harness.TestCase):
         stage.consumers.assert_harmed_only([])
 
 
+class Room(harness.TestCase):
+    @fault("table_without_room", 'the table of "mailer" is not in effect on a', "stop a service", "Misconfigured",
+           besides="large_heartbeat", nodes="a", work="",
+           config="".join(f'\n[elections.filler-{n}]\ncandidate = "session"' for n in range(1022)))
+    def test_a_reload_finds_none_for_its_table(stage, a):
+        service = stage.mesh.job("last").run_on(a)
+        service.working()
+        said = a.reload(stage.mesh.file() + '\n[elections.mailer]\ncandidate = "session"\n')
+        assert "not in effect until there is room: elections.mailer" in said and "in effect now" not in said, said
+        assert "not in effect until there is room" in a.cli("reload").text
+        yield
+        service.runs["a"].stop()
+        harness.until(lambda: a.election("mailer").get("declared"), "the table takes effect by itself")
+        a.kill()
+        a.start()
+
+
 if __name__ == "__main__":
     harness.main()

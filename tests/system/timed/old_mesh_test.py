@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 import harness
 from harness import until
 from harness.age import HOUR, JOBS, PAST_RUNS, lead_once, make_old, use_names, write_runs
-from harness.scheduled import codes, line
+from harness.scheduled import codes, line, until_no_finding
 
 DAY = 24 * HOUR
 
@@ -55,6 +55,64 @@ class OldJobs(harness.TestCase):
         worker = mesh.worker("pod")
         worker.start()
         self.assertIn("token", lead_once(worker, "backups", "once_per=1d"))
+
+
+def crash_python_service(node, name):
+    program = (f"import bellwether, os, time\nwith bellwether.lead({name!r}):\n"
+               "    while not os.path.exists('crash'): time.sleep(0.05)\n    os.kill(os.getpid(), 9)")
+    service = node.spawn(harness.PYTHON, "-c", program)
+    until(lambda: node.leads(name), f"{node} leads {name}")
+    (node.home / "crash").touch()
+    service.wait()
+
+
+def until_dropped(mesh, name):
+    fresh = (f"more-{number}" for number in range(10_000))
+    use_names(mesh["c"], [next(fresh) for _ in range(140)])
+    until(lambda: use_names(mesh["c"], [next(fresh)]) and not any(node.election(name) for node in mesh),
+          f"{name} has made room", pause=1)
+
+
+class DeadWork(harness.TestCase):
+    def test_the_crash_of_a_python_service_outlasts_6000_names_and_a_restart_of_all_daemons(self):
+        a, b, c = mesh = self.mesh(config='[elections.declared]\ncandidate = "session"', lease=3, judged=False)
+
+        def why(node, name):
+            return node.cli("why", "--election", name, status=None).text
+
+        use_names(a, ["declared", "released"])
+        crash_python_service(a, "api")
+        for node in mesh:
+            until(lambda: "has died without resigning" in why(node, "api"), f"{node} knows of the crash")
+        use_names(c, [f"build-{number}" for number in range(6000)])
+        mesh.stop()
+        mesh.start()
+        mesh.until_linked()
+        for node in mesh:
+            self.assertIn("has died without resigning", why(node, "api"))
+            self.assertIn("led through a has ended", why(node, "declared"))
+            self.assertIn("no change of leader is on record", why(node, "released"))
+
+
+class DroppedNames(harness.TestCase):
+    def test_orders_and_the_forecast_know_them_by_the_history_and_the_status(self):
+        a, b, c = mesh = self.mesh(lease=3)
+        use_names(a, ["api"])
+        a.run(*line("true"))
+        a.cli("run", "--election", "migrate", "--lock", "--", "sh", "-c", "kill -SEGV $$", status=None)
+        b.until_finding("job_failed")
+        until_dropped(mesh, "migrate")
+        self.assertFalse(b.election("api") or b.election("backups"))
+
+        for name in ("api", "backups", "migrate"):
+            b.cli("forecast", "--election", name)
+        b.cli("forecast", "--election", "apj", status=3)
+        self.assertIn("unknown_election", b.cli("pause", "apj", status=1).text)
+        b.cli("pause", "api")
+        b.cli("resume", "api")
+        self.assertIn("job_failed", codes(b))
+        b.cli("forget", "migrate")
+        until_no_finding(mesh, "job_failed")
 
 
 class UsedNames(harness.TestCase):

@@ -79,6 +79,21 @@ TEST_F(FailingJob, IsNotCalledLostWhileAnotherVoterHearsItsHost) {
     EXPECT_THAT(mesh.warnings(1), HasSubstr("has no known result on n2: n2 is cut off, or has lost its process"));
 }
 
+TEST_F(FailingJob, WithoutAKnownEndIsNotCalledFailedWhenTheNextRunBegins) {
+    run_days(1, {1});
+    mesh.elapse_until(has_started(mesh.call(2, {.per = 24h, .takes = 48h})), 5s);
+    mesh.elapse(1s);
+    mesh.kill(2);
+    mesh.elapse(3s);
+    EXPECT_THAT(mesh.warnings(3), HasSubstr("2 runs in a row are not known to have succeeded"));
+    mesh.suspend_all(24h);
+    mesh.elapse(3s);
+    mesh.elapse_until(has_started(mesh.call(3, {.per = 24h, .takes = 1min})), 5s);
+    mesh.elapse(100ms);
+    EXPECT_THAT(mesh.warnings(1), AllOf(HasSubstr("has no known result on n2"),
+                                        HasSubstr("not known to have succeeded; the next one has begun on n3")));
+}
+
 TEST_F(FailingJob, IsNotMissedByACallThatMeetsAnObstacleDuringAPause) {
     run_days(1, {});
     EXPECT_TRUE(mesh.command(2, {.kind = protocol::CommandKind::pause}).done);

@@ -72,6 +72,15 @@ std::string why_no_leader(const std::filesystem::path& run_dir, const protocol::
             return why_unknown({&reply->status}, said.election);
         }
     }
+    if (said.reason == protocol::Reason::lease_lost) {
+        const auto answer = read_status(run_dir, answer_timeout);
+        const auto* reply = std::get_if<StatusReply>(&answer);
+        const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(said.election);
+        if (election != nullptr && election->unheard_leader != protocol::nobody) {
+            return "this node knows no leader, but other voters support " +
+                   reply->status.name_of(election->unheard_leader) + ", which it does not hear";
+        }
+    }
     return lack_in_words(said.reason);
 }
 

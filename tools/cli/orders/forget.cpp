@@ -13,7 +13,7 @@ namespace {
 // The core objects, too, but it does not know of the failures in the history.
 protocol::ControlReply try_to_forget(const MeshOrder& order, const protocol::ElectionName& name) {
     const protocol::Status status = order.status();
-    if (auto unknown = refusal_of_unknown(status, name)) return *std::move(unknown);
+    if (auto unknown = order.refusal_of_unknown(status, name)) return *std::move(unknown);
     if (const auto objection = protocol::jobs::objection_to_forgetting({.election = name}, status))
         return {.reason = objection->reason, .text = objection->text};
     return order.ask({.type = "forget", .election = name, .user = name_of_user()});

@@ -16,6 +16,7 @@
 #include "node/config/config_error.hpp"
 #include "protocol/local/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
+#include "tools/cli/status/known_work.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/text/terminal.hpp"
 #include "tools/run/say.hpp"
@@ -92,16 +93,11 @@ int MeshOrder::report(const protocol::ControlReply& reply) const {
     return reply.done ? exit_done : exit_no;
 }
 
-std::optional<protocol::ControlReply> refusal_of_unknown(const protocol::Status& status,
-                                                         const protocol::ElectionName& name) {
-    std::vector<std::string_view> known;
-    known.reserve(status.elections.size());
-    for (const protocol::ElectionStatus& election : status.elections) known.push_back(election.name.view());
-    for (const protocol::ShardSet& set : status.shard_sets) known.push_back(set.name.view());
-    for (const protocol::JobStatus& job : status.jobs) known.push_back(job.election.view());
-    for (const protocol::PauseStatus& pause : status.pauses) known.push_back(pause.name.view());
-    for (const protocol::ElectionName& hidden : status.forgotten) known.push_back(hidden.view());
-    if (status.is_worker || std::ranges::count(known, name.view()) > 0) return std::nullopt;  // A worker refuses all.
+std::optional<protocol::ControlReply> MeshOrder::refusal_of_unknown(const protocol::Status& status,
+                                                                    const protocol::ElectionName& name) const {
+    if (status.is_worker || is_known_work(Source{run_dir_}, status, name))
+        return std::nullopt;  // A worker refuses all.
+    const std::vector<std::string_view> known = names_of_work(status);
     const auto meant = node::nearest(name.view(), known);
     return protocol::ControlReply{.reason = "unknown_election",
                                   .text = "neither the mesh nor its file knows " + node::quote(name.view()) +

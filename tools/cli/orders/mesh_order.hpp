@@ -35,15 +35,14 @@ public:
     using RequestFor = std::function<protocol::ControlRequest(const protocol::ElectionName&)>;
     [[nodiscard]] std::vector<protocol::ControlReply> ask_for_each(const RequestFor& request_for) const;
     [[nodiscard]] int report(const protocol::ControlReply& reply) const;  // Returns the exit status.
+    // With the nearest name; nothing if the mesh, its history or the file knows this one.
+    [[nodiscard]] std::optional<protocol::ControlReply> refusal_of_unknown(const protocol::Status& status,
+                                                                           const protocol::ElectionName& name) const;
 
 private:
     MeshOrderOptions options_;
     std::filesystem::path run_dir_;
 };
-
-// With the nearest name; nothing if the mesh or the file knows this one.
-[[nodiscard]] std::optional<protocol::ControlReply> refusal_of_unknown(const protocol::Status& status,
-                                                                       const protocol::ElectionName& name);
 
 // The person at the keyboard, also behind sudo. It is only a label.
 [[nodiscard]] std::string name_of_user();

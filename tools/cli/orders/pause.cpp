@@ -79,7 +79,8 @@ protocol::ControlReply await_stop(const MeshOrder& order, const protocol::Electi
 }
 
 // One wrong name, or one too many, pauses nothing.
-std::optional<protocol::ControlReply> refusal_of_names(const protocol::Status& status, const PauseOptions& options) {
+std::optional<protocol::ControlReply> refusal_of_names(const MeshOrder& order, const PauseOptions& options) {
+    const protocol::Status status = order.status();
     if (status.pauses.size() + options.names.size() > protocol::jobs::max_open_pauses) {
         return protocol::ControlReply{
             .reason = "limit",
@@ -90,7 +91,7 @@ std::optional<protocol::ControlReply> refusal_of_names(const protocol::Status& s
     }
     if (options.force) return std::nullopt;
     for (const protocol::ElectionName& name : options.names) {
-        auto unknown = refusal_of_unknown(status, name);
+        auto unknown = order.refusal_of_unknown(status, name);
         if (!unknown) continue;
         unknown->text += " Add --force for work that has not run yet, or for an idle lock that the mesh has forgotten";
         return unknown;
@@ -102,7 +103,7 @@ std::optional<protocol::ControlReply> refusal_of_names(const protocol::Status& s
 int run_pause(const PauseOptions& options) {
     const StopWait wait{client::now(), options.timeout ? client::now() + *options.timeout : protocol::never};
     const MeshOrder order{options};
-    if (const auto refusal = refusal_of_names(order.status(), options)) return order.report(*refusal);
+    if (const auto refusal = refusal_of_names(order, options)) return order.report(*refusal);
     const std::string user = name_of_user();
     const auto stored = order.ask_for_each([&](const protocol::ElectionName& name) {
         return protocol::ControlRequest{
@@ -139,7 +140,7 @@ int run_resume(const MeshOrderOptions& options) {
     for (std::size_t i = 0; i < replies.size(); ++i) {
         protocol::ControlReply& reply = replies[i];
         if (reply.done && reply.reason == "not_paused")
-            reply = refusal_of_unknown(status, options.names[i]).value_or(reply);
+            reply = order.refusal_of_unknown(status, options.names[i]).value_or(reply);
         exit_status = std::max(exit_status, order.report(named(reply, options, i)));
     }
     return exit_status;

@@ -17,6 +17,7 @@
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/options/url_option.hpp"
 #include "tools/cli/status/forecast_table.hpp"
+#include "tools/cli/status/known_work.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/status/summary.hpp"
@@ -75,9 +76,9 @@ int run_forecast(const Source& source, const ForecastOptions& options) {
     });
     if (options.is_for_one) {
         const bool is_set = status.set_named(options.election) != nullptr;
-        if (const std::string why = why_unknown({&status}, options.election); !why.empty() && !is_set) {
-            throw Failure{exit_unknown, why};
-        }
+        // An idle name may have no election any more. Then only the majority matters for its next run.
+        if (!is_known_work(source, status, options.election))
+            throw Failure{exit_unknown, why_unknown({&status}, options.election)};
         std::erase_if(status.shard_sets, [&](const auto& set) { return !is_set || set.name != options.election; });
         std::vector<protocol::ElectionStatus> meant;
         for (const protocol::ElectionStatus& election : status.elections) {

@@ -17,16 +17,20 @@ Cell owners_cell(const protocol::Status& status, const protocol::ShardSet& set) 
     const bool lacks_owner = !set.taken.empty() || std::ranges::any_of(status.elections, [&](const auto& election) {
         return election.set == set.name.view() && (status.lacks_leader(election) || election.keeps_failing);
     });
-    const bool has_owner =
-        std::any_of(set.owners.begin(), set.owners.end(), [](protocol::NodeId id) { return id != protocol::nobody; });
     std::vector<std::size_t> paused;
     for (const protocol::ElectionStatus& election : status.elections) {
         const bool is_of_set = election.set == set.name.view() && election.shard < set.shards;
         if (is_of_set && election.is_paused) paused.push_back(election.shard);
     }
+    std::vector<std::string> owners = status.names_of(set.owners);
+    for (const protocol::ElectionStatus& election : status.elections) {
+        if (election.set != set.name.view() || election.shard >= owners.size()) continue;
+        if (election.unheard_leader != protocol::nobody)
+            owners[election.shard] = "perhaps " + status.name_of(election.unheard_leader);
+    }
+    const bool has_owner = std::ranges::any_of(owners, [](const std::string& owner) { return !owner.empty(); });
     if (!has_owner && !lacks_owner) return paused.size() == set.shards ? "paused" : "no candidate";
-    const std::string shares =
-        shares_text(status.names_of(set.owners), status.names_of(set.hosts), names_of_workers(status), paused);
+    const std::string shares = shares_text(owners, status.names_of(set.hosts), names_of_workers(status), paused);
     return {shares, lacks_owner ? Colour::bad : Colour::none};
 }
 

@@ -36,6 +36,8 @@ std::string how_it_is_led(const Status& status, const ElectionStatus& election) 
     if (const auto left = election.lost_session_left; left > Duration{}) {
         return "waits up to " + protocol::text(left) + " for the last deadline of its process";
     }
+    if (election.unheard_leader != protocol::nobody)
+        return status.name_of(election.unheard_leader) + " may lead, and is not heard here";
     if (election.is_paused) return election.leader == protocol::nobody ? "paused" : "stops for a pause";
     if (election.leader == protocol::nobody && !status.has_applicant(election))
         return election.lock_awaits_undrain ? "waits for undrain" : "no candidate";

@@ -9,6 +9,7 @@
 
 #include "node/config/config_error.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/status/silence.hpp"
 #include "tools/cli/status/shard_table.hpp"
 
@@ -71,6 +72,7 @@ std::string leaders_of_elections(const Status& status, bool is_well) {
     std::vector<std::string> without;
     for (const ElectionStatus& election : status.elections) {
         if (is_unwanted(status, election) || !election.set.empty()) continue;
+        if (election.unheard_leader != protocol::nobody) continue;
         const std::string leader = status.name_of(election.leader);
         (leader.empty() ? without : led_by[leader]).push_back('"' + election.name.str() + '"');
     }
@@ -94,6 +96,7 @@ std::string owners_of_shards(const Status& status, bool is_well) {
     std::size_t without = 0;
     for (const ElectionStatus& election : status.elections) {
         if (is_unwanted(status, election) || election.set.empty()) continue;
+        if (election.unheard_leader != protocol::nobody) continue;
         ++shards;
         without += election.leader == protocol::nobody || election.shards == 0 ? 1U : 0U;
     }
@@ -102,6 +105,21 @@ std::string owners_of_shards(const Status& status, bool is_well) {
     if (without == 0) return all + (shards == 1 ? " has" : " have") + " an owner";
     if (is_well) return "the next owner of " + protocol::amount(without, "shard") + " is being chosen";
     return std::to_string(without) + " of " + all + (without == 1 ? " has" : " have") + " no owner";
+}
+
+// "" if there is none.
+std::string unheard_leaders(const Status& status) {
+    std::map<std::string, std::vector<protocol::ElectionName>> led_by;
+    for (const ElectionStatus& election : status.elections) {
+        if (election.unheard_leader != protocol::nobody)
+            led_by[status.name_of(election.unheard_leader)].push_back(election.name);
+    }
+    std::string text;
+    for (const auto& [leader, elections] : led_by) {
+        text += (text.empty() ? "" : "; ") + leader + " may lead" +
+                (status.elections.size() == 1 ? "" : " " + protocol::quoted_work(status, elections));
+    }
+    return text;
 }
 
 // "" if there is none.
@@ -117,7 +135,7 @@ std::string leadership(const Status& status, bool is_well) {
     const std::string shards = owners_of_shards(status, is_well);
     const std::string elections = leaders_of_elections(status, is_well);
     std::string all;
-    for (const std::string& part : {elections, shards, paused_work(status)}) {
+    for (const std::string& part : {elections, shards, unheard_leaders(status), paused_work(status)}) {
         if (!part.empty()) all += (all.empty() ? "" : "; ") + part;
     }
     return all.empty() ? "no election has a candidate" : all;

@@ -72,11 +72,17 @@ TEST(Telling, AddsTheVotesThatTheWinnerDidNotWaitFor) {
 
 TEST(Telling, SaysThatNoNodeLeadsOnlyIfThisNodeKnowsNone) {
     const Account none = account(node_c, node_a, 4, nobody, 0);
-    EXPECT_TRUE(tell(setup(), {none}).empty());
+    EXPECT_TRUE(tell(setup(), {none, account(node_b, node_a, 4, node_a, 4)}).empty());
     Account own = account(node_b, node_a, 4, nobody, 0);
     ASSERT_EQ(tell(setup(), {none, own}).size(), 1U);
     EXPECT_EQ(tell(setup(), {none, own}).at(0).leader, "");
     EXPECT_EQ(tell(setup(), {none, own, account(node_c, node_a, 4, node_c, 5)}).at(0).leader, "c");
+}
+
+TEST(Telling, TakesTheLossOfALeaderThatThisNodeNeverSawFromItsPeers) {
+    const Account none = account(node_c, node_a, 4, nobody, 0);
+    EXPECT_EQ(tell(setup(), {none}).at(0).previous_term, Term{4});
+    EXPECT_EQ(tell(setup(), {none, account(node_b, node_a, 2, node_c, 3)}).at(0).previous_term, Term{4});
 }
 
 TEST(Telling, CallsALeaderCutOffOnlyIfTheOthersRanOn) {

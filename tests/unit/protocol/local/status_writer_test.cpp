@@ -89,7 +89,7 @@ TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
         R"("voters":3,"quorum":2,"linked":2,"quorum_linked":true,"config_hash":9,)"
         R"("membership":{"generation":1,"phase":0,"voters_hash":5},"floor":2,"clock_alarms":0,)"
         R"("refused_messages":0,"namesakes":[],"waiting_for_restart":[],"refused_reload":"",)"
-        R"("stays_drained":false,"unfit":true,)"
+        R"("tables_without_room":[],"stays_drained":false,"unfit":true,)"
         R"("health":"unsure","check":"no answer","voter_list":[],"voter_list_ids":[],"wanted_voters":[],)"
         R"("wanted_voters_ids":[],"change":"","first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
         R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
@@ -117,7 +117,8 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("unchanged_for_ms":null,"let_go":false,"retried":false,"keeps_failing":false,)"
                          R"("timeout_follows_grace":false,"handover_time_ms":0,"paused":false,)"
                          R"("withholding":[],"withholding_ids":[],"resuming":false,"lost_session_left_ms":0,)"
-                         R"("lock":false,"lock_awaits_undrain":false})"))
+                         R"("lock":false,"lock_awaits_undrain":false,"unheard_leader":null,"unheard_leader_id":0,)"
+                         R"("supporters":[],"supporters_ids":[]})"))
         << shown(status);
 }
 
@@ -141,7 +142,7 @@ TEST(StatusCodec, APeerIsShownWithWhomItHears) {
                          R"("knows_later_life":false,"failing_jobs":[],"hindered_jobs":[],"other_mesh":false,)"
                          R"("rival_list":false,"voter_list":[],"voter_list_ids":[],)"
                          R"("unreached":[],"unreached_ids":[],"troubles":[],"crashes":0,"unix_s":0,)"
-                         R"("link_fault":"none","unlisted":false,"silent":false})"))
+                         R"("link_fault":"none","unlisted":false,"silent":false,"heard_elsewhere":false})"))
         << shown(status);
 }
 
