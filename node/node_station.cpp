@@ -9,9 +9,9 @@
 #include <spdlog/spdlog.h>
 
 #include "node/config/setup.hpp"
+#include "node/mesh/worker_port.hpp"
 #include "node/os/clock.hpp"
 #include "node/reload/restart_order.hpp"
-#include "node/workers/port.hpp"
 #include "protocol/core/listing.hpp"
 #include "protocol/findings/losses.hpp"
 #include "protocol/status/silence.hpp"

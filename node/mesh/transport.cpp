@@ -21,8 +21,8 @@
 #include "node/mesh/resolver.hpp"
 #include "node/mesh/tcp_port.hpp"
 #include "node/mesh/vote_listener.hpp"
+#include "node/mesh/worker_port.hpp"
 #include "node/os/clock.hpp"
-#include "node/workers/port.hpp"
 
 namespace bellwether::node {
 

@@ -100,6 +100,11 @@ def is_other_interface(path: str, target: str) -> bool:
     return own in ("node/http", "node/local", "node/sessions") and other in {"node/http", "node/local"} - {own}
 
 
+def is_above_mesh(path: str, target: str) -> bool:
+    """The daemon of a worker is built on the connections of node/mesh/, which has the voter's side."""
+    return path.startswith("node/mesh/") and target.startswith("node/workers/")
+
+
 def layers() -> Iterator[str]:
     for path in files(".hpp", ".cpp"):
         folder = path.split("/")[0]
@@ -113,7 +118,8 @@ def layers() -> Iterator[str]:
                 yield f'{path}:{number}: "{target}": ours are included by their path from the root; others in <>'
             elif kind == "<" and ours and "/" in target:
                 yield f"{path}:{number}: <{target}>: ours are included in quotes"
-            elif kind == '"' and (not re.match(LAYERS[folder], target) or is_other_interface(path, target)):
+            elif kind == '"' and (not re.match(LAYERS[folder], target) or is_other_interface(path, target)
+                                  or is_above_mesh(path, target)):
                 yield f"{path}:{number}: {folder}/ must not include {target}, see docs/internals/architecture.md"
             elif folder == "protocol" and kind == "<" and ("/" in target or target.endswith((".h", ".hpp"))):
                 if not target.startswith("msgpack"):

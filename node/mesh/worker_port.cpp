@@ -1,4 +1,4 @@
-#include "node/workers/port.hpp"
+#include "node/mesh/worker_port.hpp"
 
 #include <algorithm>
 #include <stdexcept>
@@ -13,8 +13,8 @@
 #include "node/guard/descriptor_limit.hpp"
 #include "node/guard/read_limit.hpp"
 #include "node/guard/routing_id.hpp"
+#include "node/mesh/roster_of.hpp"
 #include "node/os/clock.hpp"
-#include "node/workers/roster_of.hpp"
 
 namespace bellwether::node {
 

@@ -1,5 +1,5 @@
 // In real time, with real sockets on loopback: what the port for workers passes on, and when it is open.
-#include "node/workers/port.hpp"
+#include "node/mesh/worker_port.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

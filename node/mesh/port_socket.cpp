@@ -1,4 +1,4 @@
-#include "node/workers/port_socket.hpp"
+#include "node/mesh/port_socket.hpp"
 
 #include <array>
 #include <system_error>

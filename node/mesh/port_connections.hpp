@@ -15,8 +15,8 @@
 #include <zmq.hpp>
 
 #include "node/guard/connection_limiter.hpp"
-#include "node/workers/port_budget.hpp"
-#include "node/workers/port_socket.hpp"
+#include "node/mesh/port_budget.hpp"
+#include "node/mesh/port_socket.hpp"
 #include "protocol/base/types.hpp"
 
 namespace bellwether::node {

@@ -1,4 +1,4 @@
-#include "node/workers/port_budget.hpp"
+#include "node/mesh/port_budget.hpp"
 
 #include <gtest/gtest.h>
 

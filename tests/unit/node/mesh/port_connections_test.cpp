@@ -1,5 +1,5 @@
 // In real time, with real sockets on loopback: the limits of the port for workers.
-#include "node/workers/port_connections.hpp"
+#include "node/mesh/port_connections.hpp"
 
 #include <gtest/gtest.h>
 
@@ -9,9 +9,9 @@
 #include <thread>
 #include <vector>
 
+#include "node/mesh/worker_port.hpp"
 #include "node/os/clock.hpp"
 #include "node/os/poller.hpp"
-#include "node/workers/port.hpp"
 #include "tests/support/served_port.hpp"
 
 namespace bellwether::node {

@@ -1,4 +1,4 @@
-#include "node/workers/roster_of.hpp"
+#include "node/mesh/roster_of.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "node/workers/port_connections.hpp"
+#include "node/mesh/port_connections.hpp"
 
 #include "node/guard/connection_ends.hpp"
 #include "node/guard/curve.hpp"
