@@ -208,7 +208,10 @@ def main() -> int:
         for kind in options.kinds:
             again = exactly(name for its_kind, name in skipped_before if its_kind == kind)
             if names := again if options.skipped else options.only or ".":
-                results = (run_on_programs if options.programs else run)(kind, names, options, log)
+                if options.programs:
+                    results = run_on_programs(kind, names, options, log)
+                else:
+                    results = run(kind, names, options, log)
                 results = results or [Result(f"ctest, for the {kind} tests", "", failed=True, skipped=False)]
                 summary.results += results
                 skipped += [f"{kind} {result.name}\n" for result in results if result.skips()]

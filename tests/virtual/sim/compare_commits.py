@@ -25,7 +25,8 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 WORK = ROOT / "build/compare"
 # What runs in the mesh beside the elections of the mix. The seeds take turns.
-WORKLOADS = [[], ["--calls", "--shards"], ["--workers", "--locks"], ["--workers", "--shards", "--calls", "--pauses"]]
+WORKLOADS: list[list[str]] = [
+    [], ["--calls", "--shards"], ["--workers", "--locks"], ["--workers", "--shards", "--calls", "--pauses"]]
 MOST_LINES = 20  # Of the values that differ.
 
 
@@ -81,8 +82,8 @@ def show_difference(old: Simulator, new: Simulator, run: list[str]) -> None:
     print(f"They differ first in step {number} of: simulate {' '.join(run)}")
     for sign, line in zip("-+", lines):
         print(sign, (line or "the run has ended").partition("; hash")[0])
-    values = [each.run(*run, "--step", str(number)).splitlines() for each in (old, new)]
-    changes = [line for line in difflib.unified_diff(*values, n=0) if re.match(r"[-+].* = ", line)]
+    before, after = (each.run(*run, "--step", str(number)).splitlines() for each in (old, new))
+    changes = [line for line in difflib.unified_diff(before, after, n=0) if re.match(r"[-+].* = ", line)]
     for line in changes[:MOST_LINES]:
         print(line[0], line[1:])
     print(f'"-" is the old commit, "+" the new one, and #3 the third member of a struct. To see what has led there:\n'
@@ -95,7 +96,7 @@ def compare(old: Simulator, new: Simulator, seeds: int) -> bool:
         raise Failure("the two simulators do not have the same mixes, so their runs cannot be compared")
     with ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
         for seed in range(1, seeds + 1):
-            runs = [["--mix", mix, "--seed", str(seed), *WORKLOADS[(seed + turn) % len(WORKLOADS)], "--status"]
+            runs = [["--mix", mix, "--seed", str(seed), "--status", *WORKLOADS[(seed + turn) % len(WORKLOADS)]]
                     for turn, mix in enumerate(mixes)]
             for run, is_alike in zip(runs, pool.map(lambda run: old.hash_of(run) == new.hash_of(run), runs)):
                 if not is_alike:
