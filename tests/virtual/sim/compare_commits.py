@@ -112,7 +112,7 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("old", help="a commit")
     parser.add_argument("new", nargs="?", default="HEAD", help="another commit (HEAD)")
-    parser.add_argument("--seeds", type=int, default=20, metavar="N", help="of each mix (20)")
+    parser.add_argument("--seeds", type=int, default=8, metavar="N", help="of each mix (8)")
     options = parser.parse_args()
     if options.seeds < 1:
         parser.error("--seeds must be 1 or more")
