@@ -53,7 +53,7 @@ typedef enum {
     BW_LOST,     /* Stop at once; `token` is no longer valid. */
     BW_HELD,     /* The daemon watches the process whose pid is `token`, if it can. */
     BW_REFUSED,  /* This session is over; `text` says why. */
-    BW_WAITING,  /* The session does not stand at present; `text` says why. It tries again by itself. */
+    BW_WAITING,  /* The session does not stand, or cannot lead now; `text` says why. It tries again by itself. */
     BW_LEADER,   /* The node `text` leads, with `token`. */
     BW_BROKEN    /* No memory or no descriptor is left. A token runs out, and the session stands again by itself. */
 } bw_event_kind;

@@ -270,6 +270,7 @@ std::optional<SessionEvent> Session::on(const Granted& granted) {
     if (now() < granted.clock) return refuse_the_clock();
     if (now() >= granted.valid_until) return on_late(granted);
     was_late_ = false;
+    was_granted_ = true;
     all_is_well();
     mandate_.give(granted.token, granted.clock, granted.valid_until);
     holding_ = Holding{.token = granted.token, .valid_until = granted.valid_until};
@@ -391,6 +392,7 @@ void Session::end_with(protocol::session::Resign last_message) {
     holding_.reset();
     if (stage_ == Stage::over) return;
     last_message.killed_after = killed_after_;
+    last_message.is_unused |= !was_granted_;  // A grant may be on its way, and would use up the slot of a job.
     send(last_message);
     const bool has_news = campaign_.once || campaign_.is_service || releases_lock || last_message.late ||
                           last_message.exit_status.has_value();

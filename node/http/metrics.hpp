@@ -1,4 +1,4 @@
-// What Prometheus reads at /metrics. docs/http.md lists the metrics.
+// What Prometheus reads at /metrics. docs/alerts.md lists the metrics.
 #pragma once
 
 #include <cstdint>
