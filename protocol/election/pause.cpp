@@ -4,6 +4,7 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/election/election.hpp"
+#include "protocol/election/wait_cause.hpp"
 #include "protocol/peers/voter_steps.hpp"
 
 namespace bellwether::protocol {
@@ -43,9 +44,12 @@ bool Election::is_bound_to_shard() const {
 }
 
 // So that a process can say why it waits. `Jobs` knows more of the pause, and adds that.
-void Election::tell_of_pause() {
+void Election::tell_of_wait() {
     const bool is_so = is_paused();
-    for (const SessionId session : sessions_.note_pause(is_so)) {
+    const std::vector<SessionId> ignorant = sessions_.note_pause(is_so);
+    const std::vector<SessionId> told = tell_wait_causes(context(), sessions_, is_drained());
+    for (const SessionId session : ignorant) {
+        if (std::ranges::count(told, session) > 0) continue;  // After a resume, it still waits for another cause.
         const auto shard = split_shard_name(name_, own_count());
         const auto is_alone = [](const auto& other) { return other.second.view.remarks.paused == Paused::yes; };
         const bool is_of_set =

@@ -41,7 +41,7 @@ session::Pending pending_for(const ElectionName& election, const Host& host, con
 
 }  // namespace
 
-void tell_wait_causes(const Context& context, Sessions& sessions, bool is_drained) {
+std::vector<SessionId> tell_wait_causes(const Context& context, Sessions& sessions, bool is_drained) {
     Host& host = context.host;
     const WaitCause of_host = wait_cause_of_host(host, is_drained);
     const auto cause_of = [&](const Session& session) {
@@ -50,8 +50,12 @@ void tell_wait_causes(const Context& context, Sessions& sessions, bool is_draine
         const bool has_rival = host.shard_counts.rival_of(context.election, session.shards, host.now).has_value();
         return has_rival ? WaitCause::other_count : WaitCause::none;
     };
-    for (const Session* session : sessions.note_wait_causes(cause_of))
+    std::vector<SessionId> told;
+    for (const Session* session : sessions.note_wait_causes(cause_of)) {
         host.actions.emplace_back(TellSession{session->id, pending_for(context.election, host, *session)});
+        told.push_back(session->id);
+    }
+    return told;
 }
 
 }  // namespace bellwether::protocol

@@ -272,8 +272,9 @@ TEST_F(Pauses, OneThatEndedInDoubtDoesNotReturnAfterAResume) {
 TEST_F(Pauses, AProcessThatWaitsIsToldOfThePauseAndOfItsEnd) {
     const auto told = [&](std::size_t place) {
         std::vector<std::string> texts;
-        for (const auto& pending : mesh.process(sessions.at(place)).heard<session::Pending>())
-            texts.push_back(pending.text);
+        for (const auto& pending : mesh.process(sessions.at(place)).heard<session::Pending>()) {
+            if (pending.reason != "no_majority") texts.push_back(pending.text);  // As a worker has at its start.
+        }
         return texts;
     };
     run_set_on(1);
@@ -285,6 +286,20 @@ TEST_F(Pauses, AProcessThatWaitsIsToldOfThePauseAndOfItsEnd) {
     mesh.elapse(1s);
     EXPECT_THAT(told(0), ::testing::ElementsAre(HasSubstr("orders is paused by ann on n2"), "orders is resumed"));
     EXPECT_THAT(told(3), ::testing::ElementsAre(HasSubstr("orders is paused ("), "orders is resumed"));
+}
+
+TEST_F(Pauses, AProcessOnADrainedHostIsNotToldThatAResumeHasEndedItsWait) {
+    mesh.elapse_until(is_answered(mesh.drain(1, 1h)));
+    run_set_on(1);
+    mesh.elapse(3s);
+    pause(2, "orders");
+    mesh.elapse(2s);
+    EXPECT_TRUE(order(2, CommandKind::resume, "orders").done);
+    mesh.elapse(1s);
+    std::vector<std::string> reasons;
+    for (const auto& pending : mesh.process(sessions.at(0)).heard<session::Pending>())
+        reasons.push_back(pending.reason);
+    EXPECT_THAT(reasons, ::testing::ElementsAre("drained", "paused", "drained"));
 }
 
 TEST_F(Pauses, AResumeMakesNoFindingCritical) {

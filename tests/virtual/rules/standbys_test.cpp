@@ -150,7 +150,7 @@ TEST_P(AStandby, IsNotReadyWithAFailingCheckThoughItsShardHasWorkedThere) {
     check(first, Health::fails);
     EXPECT_EQ(why_unready(own), "") << "a leader that works stays ready";
     mesh.elapse_until(acts(wait_on(other)));
-    EXPECT_EQ(why_unready(own), "orders could not take over here: its check has failed: no mount");
+    EXPECT_EQ(why_unready(own), "orders could not take over here: its check fails: no mount");
 }
 
 TEST_P(AStandby, IsReadyThoughTheHealthCheckOfItsHostFails) {
