@@ -242,7 +242,7 @@ void HttpSessions::tell(std::uint64_t caller, const session::FromNode& message) 
     if (found == leads_.end() || place >= found->second.seats.size()) return;
     Lead& lead = found->second;
     // The server notices a closed connection only when it writes, and by then the process might have read the grant.
-    if (std::holds_alternative<session::Granted>(message) && lead.stream->has_hung_up())
+    if (std::holds_alternative<session::Granted>(message) && lead.stream->is_closed())
         return perform(lead, lead.seats.close());
     const bool has_read_all = !lead.seats.has_shards() && lead.stream->is_read();  // No system call for each shard.
     perform(lead, lead.seats.hear(clock_now(), place, message, has_read_all));

@@ -36,10 +36,10 @@ bool HttpStream::is_read() const {
     return unread_.empty() && connection_ != nullptr && ::ioctl(descriptor_, SIOCOUTQ, &unread) == 0 && unread == 0;
 }
 
-bool HttpStream::has_hung_up() const {
+bool HttpStream::is_closed() const {
     const std::lock_guard lock{mutex_};
     pollfd item{.fd = descriptor_, .events = 0, .revents = 0};
-    return connection_ != nullptr && ::poll(&item, 1, 0) == 1 && (item.revents & POLLHUP) != 0;
+    return ends_ || (connection_ != nullptr && ::poll(&item, 1, 0) == 1 && (item.revents & POLLHUP) != 0);
 }
 
 void HttpStream::wake() {

@@ -32,8 +32,9 @@ public:
     void end();
     // Whether the client has read everything that was written. Only known on a Unix socket.
     [[nodiscard]] bool is_read() const;
-    // Whether the client has closed its Unix socket. One that has shut only its sending side still reads.
-    [[nodiscard]] bool has_hung_up() const;
+    // Whether no further line can reach the client: the stream has ended, or the client has closed its Unix socket. One
+    // that has shut only its sending side still reads.
+    [[nodiscard]] bool is_closed() const;
 
 private:
     friend class HttpServer;
