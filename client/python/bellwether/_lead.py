@@ -363,11 +363,11 @@ class Lead(Leadership):
                         while True:
                             offer = self._hear_as_candidate(session, session.next_event(0)) or offer
                     if _platform.now() >= blocked_at:
-                        self._miss_program(session)
+                        self._miss_program()
             finally:
                 self._offer = None
 
-    def _miss_program(self, session: Session) -> None:
+    def _miss_program(self) -> None:
         raise _Blocked(f"this process has not taken up its grant within {LONGEST_OFFER:g} s, and gives it back: its "
                        "event loop may be blocked")
 

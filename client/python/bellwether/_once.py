@@ -99,23 +99,17 @@ class Job(Lead):
             self._leave(has_stopped=issubclass(kind, (Exception, SystemExit)), status=1)
 
     def _prepare(self) -> None:
-        if session := self._session:
-            self._say_started(session)
+        if (session := self._session) and not self._has_left.is_set():
+            self._has_said_started, self._stop = True, None  # The slot cannot be given back after this report.
+            session.report("started")
         if not (self.seconds_left() or self.may_act()):  # The report may have outlasted the deadline.
             raise Interrupted(f"{NOT_BEGUN}: {self.reason}")
 
     async def _prepare_aside(self) -> None:
         await _threads.clean_up(self._prepare)
 
-    def _miss_program(self, session: Session) -> None:
-        """The job keeps its grant until the event loop runs. The calls on the other hosts need not wait for that."""
-        self._say_started(session)
-
-    def _say_started(self, session: Session) -> None:
-        """After this the slot cannot be given back, so `stop` comes too late."""
-        if not self._has_said_started and not self._has_left.is_set():
-            self._has_said_started, self._stop = True, None
-            session.report("started")
+    def _miss_program(self) -> None:
+        """The job keeps its grant until the event loop runs. It reports no start, so `stop` can still free the slot."""
 
     def _take_part(self, since: float) -> None:
         try:

@@ -158,17 +158,20 @@ class BlockedLoopTest(_Case):
         self.assertEqual(await task, token)
 
     async def test_a_job_keeps_its_grant(self):
-        task = await self.begin(self.once())
-        token = self.node.grant()
-        self.assertTrue(eventually(lambda: self.node.has_started(token)))
-        self.assertEqual((await task, self.node.status(token)), (token, 0))
-
-    async def test_a_job_that_is_cancelled_beside_its_grant_gives_the_slot_back(self):
-        self.patch(_lead, "LONGEST_OFFER", PATIENCE)
         call = self.once()
         task = await self.begin(call)
         token = self.node.grant()
         eventually(lambda: call._job._offer)
+        threading.Event().wait(0.6)
+        self.assertEqual((self.node.stops, self.node.has_started(token)), ([], False))
+        self.assertEqual((await task, self.node.status(token)), (token, 0))
+
+    async def test_a_job_that_is_cancelled_beside_its_grant_gives_the_slot_back(self):
+        call = self.once()
+        task = await self.begin(call)
+        token = self.node.grant()
+        eventually(lambda: call._job._offer)
+        threading.Event().wait(0.6)
         task.cancel()
         with self.assertRaises(asyncio.CancelledError):
             await task
