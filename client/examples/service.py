@@ -20,7 +20,7 @@ def say(kind: str, **fields: object) -> None:
 
 
 def now_ns() -> int:
-    return time.clock_gettime_ns(time.CLOCK_BOOTTIME)
+    return time.clock_gettime_ns(7)  # CLOCK_BOOTTIME. Some builds of Python lack that name.
 
 
 token, valid_until_ns, stands, next_word = 0, 0, False, time.monotonic()

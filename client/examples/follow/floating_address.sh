@@ -31,7 +31,7 @@ if is_own_address; then refuse "${address%/*} is an address of this host: choose
 { echo 1 >"/proc/sys/net/ipv4/conf/$interface/promote_secondaries"; } 2>/dev/null || true
 
 release() { ip address delete "$address" dev "$interface" 2>/dev/null || true; }
-trap release EXIT
+trap 'release; kill $(jobs -p) 2>/dev/null || true' EXIT # The next leader would wait for arping.
 trap 'trap "" TERM INT; exit 0' TERM INT # A second signal must not break off the release.
 
 # After a freeze, this host may have lost the lead while it did not notice.

@@ -37,6 +37,9 @@ keep_together() {
     done
     echo up
     exec >&2
+    # If this helper fails, as for want of a process, the service must not lead on without its address.
+    trap 'kill $keeper $service 2>/dev/null' EXIT
+    trap 'trap - EXIT; exit 0' TERM # The keeper has the signal of the group, too.
 
     while is_alive $keeper; do
         is_alive $service || exit
