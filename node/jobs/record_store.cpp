@@ -26,6 +26,9 @@ Worker::Rest RecordStore::try_to_write() {
         file_.write(*unwritten_);
         if (!note_failure("").empty()) spdlog::info("this node records scheduled jobs again");
         ends_.post(nullptr);
+    } catch (const DatabaseLacksMemory&) {  // The disk is not at fault, so no finding asks for room there.
+        file_.close();
+        return {.until = clock_now() + std::chrono::seconds{1}};
     } catch (const DatabaseError& error) {
         file_.close();
         if (note_failure(error.what()).empty()) {
