@@ -49,7 +49,7 @@ std::string plain_words_of_hosts(const Decision& d, const std::string& self, con
         case Rule::worker_gone:
             if (d.has_left) return "the worker " + peer + " has shut down";
             return "the worker " + peer + " has been silent for " + protocol::text(d.span) +
-                   ", and its lease has ended";
+                   ", so this voter supports it no more";
         case Rule::worker_silent: return self + " has lost the connection to the worker " + peer;
         case Rule::worker_back: return self + " is connected to the worker " + peer + " again";
         case Rule::worker_stranded:

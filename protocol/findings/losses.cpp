@@ -86,7 +86,10 @@ bool is_contradicted(const Status& status, const Change& change) {
     const ElectionStatus* election = is_only_presumed(change) ? status.find(change.election) : nullptr;
     if (election == nullptr) return false;
     if (election->unheard_leader != nobody) return status.name_of(election->unheard_leader) == change.previous;
-    return election->leader != nobody && term_of(election->token) == change.previous_term;
+    if (election->leader == nobody) return false;
+    // A node that knows the leader only through the voters has no token to compare.
+    if (election->token == Token{}) return status.name_of(election->leader) == change.previous;
+    return term_of(election->token) == change.previous_term;
 }
 
 bool still_counts(const Status& status, const Change& change, std::uint64_t unix_ms) {

@@ -30,7 +30,7 @@ std::optional<MeshForecast> forecast_of(const Status& status) {
         HostDeath of_host{.host = status.name_of(death.voter), .has_quorum = death.has_quorum, .changes = {}};
         for (std::size_t i = 0; i < status.elections.size(); ++i) {
             const ElectionStatus& election = status.elections[i];
-            if (death.leaders[i] == election.leader) continue;
+            if (death.leaders[i] == election.leader || election.unheard_leader != nobody) continue;
             of_host.changes.push_back(
                 {election.name.str(), status.name_of(election.leader), status.name_of(death.leaders[i])});
         }

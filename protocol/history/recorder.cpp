@@ -203,9 +203,9 @@ std::optional<std::vector<Recorder::Lost>> Recorder::take_lost() {
     if (!std::exchange(is_lost_new_, false)) return std::nullopt;
     std::vector<Lost> lost;
     for (const auto& [election, track] : tracks_) {
-        if (track.leader == nobody || !track.loss || !track.loss->last_sign) continue;
+        if (track.leader == nobody || !track.loss || (!track.loss->last_sign && !track.loss->supported_at)) continue;
         lost.push_back({.account = track.loss->account,
-                        .last_sign = *track.loss->last_sign - track.loss->unread_for,
+                        .last_sign = track.loss->last_sign.value_or(track.loss->noticed) - track.loss->unread_for,
                         .is_supported = track.loss->supported_at.has_value()});
         lost.back().account.ballots = track.ballots;
     }

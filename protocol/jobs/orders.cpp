@@ -56,8 +56,8 @@ Answer outcome_of_stop(const ElectionName& name, const std::string& unconfirmed)
     if (unconfirmed.empty()) return {.done = true, .text = name.str() + " has stopped, and no host starts it"};
     return {.reason = "unconfirmed",
             .text = "no host starts " + name.str() + ", but a step of it may still run on " + unconfirmed +
-                    ", where it has lost its lease or was given up. Make sure that it has ended there, and then "
-                    "give the order again"};
+                    ", which has lost its lease, has given the work up, or is not heard here. Make sure that the step "
+                    "has ended there, and then give the order again"};
 }
 
 }  // namespace

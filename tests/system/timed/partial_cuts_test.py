@@ -37,6 +37,7 @@ class _Cut(harness.TestCase):
             self.assertIn('a may lead "default" and "indexer"', node.cli("status", "--check", status=1).text)
             self.assertIn("a is not heard here, and may still lead", node.cli("why", status=None).text)
             self.assertIn("other voters support a", node.cli("leader", status=None).text)
+            self.assertIn("cannot tell what a failure would do", node.cli("forecast", status=1).text)
             self.assertIn("may run on a", node.cli("forget", "indexer", status=1).text)
             self.assertEqual(node.election()["reason"], "lease_lost")
             self.assertNotIn("fell silent", node.log())

@@ -111,6 +111,14 @@ std::string label_without_leader(const protocol::Status& status) {
 
 std::string forecast_table(const protocol::Status& status, const protocol::MeshForecast& forecast,
                            const Screen& screen) {
+    // A row might say "no change" of the very host that keeps the majority of that leader together.
+    for (const protocol::ElectionStatus& election : status.elections) {
+        if (election.unheard_leader == protocol::nobody) continue;
+        return screen.show(status.name + " cannot tell what a failure would do, because it does not hear " +
+                           status.name_of(election.unheard_leader) + ". Ask " +
+                           protocol::joined(status.names_of(election.supporters)) + " instead.") +
+               "\n";
+    }
     std::vector<Row> rows{heading({"IF IT FAILS", "THEN"})};
     const std::set<std::string> workers = names_of_workers(status);
     std::vector<const protocol::HostDeath*> alike;
