@@ -175,11 +175,12 @@ void Recorder::find(Time now, const Announce& announce, Track& track) {
 }
 
 // The next process of the same host leads without an election. That is worth an account if the one before has failed,
-// or was killed. So is the new token of a process whose work has made a hand-over fail.
+// died or was killed. So is the new token of a process whose work has made a hand-over fail.
 void Recorder::note_grant(Time now, const Decision& grant, Track& track) {
     const auto end = std::exchange(track.session_end, {}).value_or(SessionWitness::End{Cause::session_ended, now});
     const Reason failed_handover = std::exchange(track.failed_handover, {});
-    if (term_of(grant.token) != track.term || (is_planned(end.cause) && track.killed_after == Duration{})) return;
+    const bool has_ended_well = is_planned(end.cause) && !end.has_died && track.killed_after == Duration{};
+    if (term_of(grant.token) != track.term || has_ended_well) return;
     Account account{.election = grant.election,
                     .previous = setup_.self,
                     .previous_term = track.term,

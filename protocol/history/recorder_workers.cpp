@@ -115,7 +115,7 @@ void Recorder::lose_worker(Time now, const Announcement& said, Track& track) con
 void Recorder::note_next_process_of_worker(Time now, const Announcement& said, const Track& track) {
     if (track.worker.empty() || !track.work_end || track.work_end->first != track.token) return;
     const SessionWitness::End& end = track.work_end->second;
-    if (is_planned(end.cause)) return;
+    if (is_planned(end.cause) && !end.has_died) return;
     Account account{.election = said.election,
                     .previous = worker_id,
                     .previous_term = track.term,

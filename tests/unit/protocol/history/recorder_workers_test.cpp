@@ -166,5 +166,11 @@ TEST_F(HistoryOfWorkers, TellsOnceOfAProcessThatAnotherOnItsHostHasReplaced) {
     EXPECT_EQ(all[1].sentence, "another process on web-1 took over: the work on web-1 ended with status 3");
 }
 
+TEST_F(HistoryOfWorkers, TellsOfAProcessThatHasDiedThoughAnotherOnItsHostFollows) {
+    for (const std::size_t voter : {0U, 1U, 2U}) report({.token = {1001}, .died = true}, voter);
+    announce("web-1", {1002}, Reason::elected);
+    EXPECT_TRUE(changes().at(0).process_died);
+}
+
 }  // namespace
 }  // namespace bellwether::protocol
