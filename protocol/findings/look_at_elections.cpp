@@ -122,6 +122,17 @@ Finding without_leader(const Status& status, const ElectionGroup& group) {
             "if this lasts, `bellwether status` on the other hosts says what keeps them from leading"};
 }
 
+Finding partial_cut(const Status& status, const std::string& leader, const std::vector<std::string>& supporters,
+                    const std::vector<ElectionName>& names) {
+    return Finding{"partial_cut",
+                   status.name + " cannot tell whether " + leader + " leads " + quoted_work(status, names) + ": " +
+                       joined(supporters) + (supporters.size() == 1 ? " still supports " : " still support ") + leader +
+                       ", but the link between " + leader + " and " + status.name + " is down",
+                   "repair that link, and start no work by hand: `bellwether status` on " + supporters.front() +
+                       " says which host leads"}
+        .of(names);
+}
+
 // An operator who took this for an outage might start the work by hand, beside its leader.
 void look_at_partial_cuts(Findings& found, const Status& status) {
     std::map<NodeId, std::vector<ElectionName>> led_by;
@@ -129,17 +140,8 @@ void look_at_partial_cuts(Findings& found, const Status& status) {
         if (election.unheard_leader != nobody) led_by[election.unheard_leader].push_back(election.name);
     }
     for (const auto& [id, names] : led_by) {
-        const std::string leader = status.name_of(id);
         const std::vector<std::string> supporters = status.names_of(status.find(names.front())->supporters);
-        if (supporters.empty()) continue;
-        found.push_back(Finding{"partial_cut",
-                                status.name + " cannot tell whether " + leader + " leads " +
-                                    quoted_work(status, names) + ": " + joined(supporters) +
-                                    (supporters.size() == 1 ? " still supports " : " still support ") + leader +
-                                    ", but the link between " + leader + " and " + status.name + " is down",
-                                "repair that link, and start no work by hand: `bellwether status` on " +
-                                    supporters.front() + " says which host leads"}
-                            .of(names));
+        if (!supporters.empty()) found.push_back(partial_cut(status, status.name_of(id), supporters, names));
     }
 }
 
