@@ -12,8 +12,11 @@ ASK_RELOAD = "restore the file and reload; otherwise `bellwether reload` says ho
 
 
 def section_named_in(message):
+    """A message names the start of a heading. A section of one sentence leads on to the page that has the steps."""
     heading, page = re.search(r'"([\w ]+)" in (docs/\S+\.md)', message).groups()
-    return (harness.ROOT / page).read_text().split(f"# {heading}\n")[1].partition("\n#")[0]
+    section = re.split(rf"# {heading}(?::.*)?\n", (harness.ROOT / page).read_text())[1].partition("\n#")[0]
+    moved = re.fullmatch(r"\s*.*\]\((\w+\.md).*\s*", section)
+    return (harness.ROOT / "docs" / moved[1]).read_text() if moved else section
 
 
 def reload_as_told(node, commands):
