@@ -156,8 +156,8 @@ class UsedNames(harness.TestCase):
         self.assertIn("last_run_failed", codes(a))
         self.assertRegex(a.http("/metrics").text, 'bellwether_job_last_run{.*"backups".*"failed"')
         self.assertNotIn("no election", a.cli("status", "--election", "backups", status=None).text)
-        self.assertIn("--force", a.cli("pause", "build-0", status=1).text)
-        a.cli("pause", "build-0", "--force")
+        self.assertIn("--force", a.cli("pause", "never-used", status=1).text)
+        a.cli("pause", "build-0")  # The history knows it.
 
 
 if __name__ == "__main__":
