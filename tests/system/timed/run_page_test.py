@@ -280,14 +280,15 @@ class Locks(harness.TestCase):
         a, b = self.mesh("a b", PATIENT)
         for node in (a, b):
             install(node, "migrate-database", WORKER)
-        holder = spawn_line(b, "As a lock")
+        line = "PATH=.:$PATH; exec " + manual.blocks("docs/locks.md", "sh")[0]
+        holder = b.spawn("sh", "-c", line)
         holder.until_says("STARTED")
         attempt = ("run", "--election", "migrate", "--wait", "0s", "--", "echo", "ran")
         for node in (a, b):
             until(lambda: node.election("migrate").get("leader") == "b")
             self.assertEqual(node.cli(*attempt, status=124).text, "bellwether: migrate is led by b")
         (a.home / "end").touch()
-        waiter = spawn_line(a, "As a lock")
+        waiter = a.spawn("sh", "-c", line)
         harness.holds(lambda: holder.poll() is None and "STARTED" not in waiter.output(), "the holder keeps it", 2)
         (b.home / "end").touch()
         self.assertEqual((holder.wait(), waiter.wait()), (0, 0))
