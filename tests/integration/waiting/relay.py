@@ -9,8 +9,9 @@ from contextlib import suppress
 class Relay(socketserver.ThreadingUnixStreamServer):
     """The daemon takes the test for the caller, so the end of the real caller's process frees nothing.
 
-    With `holds_grant`, the caller reads nothing from the first `granted` on. For both sides that is the moment in which
-    a grant is under way, however long it lasts.
+    With `holds_grant`, the caller reads only `alive` from the first `granted` on. For both sides that is the moment in
+    which a grant is under way, however long it lasts. The lines keep their length, because `joined` may share a chunk
+    with the grant, and Go passes no part of a chunk on.
     """
 
     daemon_threads = True
@@ -47,6 +48,7 @@ class _Connection(socketserver.BaseRequestHandler):
             for line in lines:
                 if b'"granted"' in line:
                     is_held, self.server.has_grant = self.server.holds_grant, True
-                if not is_held:
-                    self.request.sendall(line)
+                if is_held and line.startswith(b"{"):
+                    line = b'{"event":"alive"}'.ljust(len(line) - 1) + b"\n"
+                self.request.sendall(line)
             self.request.shutdown(socket.SHUT_WR)
