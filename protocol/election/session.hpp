@@ -28,7 +28,6 @@ enum class WaitCause : std::uint8_t {
     no_majority,
     drained,
     host_unfit,
-    cannot_win,
     check_fails,
     other_count,
 };

@@ -12,9 +12,7 @@ Holding Election::holding() { return {context(), settings_, std::get_if<Leader>(
 void Election::join(SessionId id, const SessionJoin& wish) {
     last_event_ = host_.now;
     if (!has_listeners_) leader_view_.repeat();  // The session may want to know the leader.
-    // A service or a scheduled job starts on all hosts at once, and the next heartbeats may show a better host.
-    const bool may_be_lock = !wish.is_service && !wish.once && wish.shards == 0;
-    if (may_be_lock && host_.is_voter && voter_.is_free()) hear_last_heartbeats();
+    if (wish.is_lock && host_.is_voter && voter_.is_free()) hear_last_heartbeats();
     holding().join(id, wish, known_leader().node != nobody);
 }
 

@@ -17,8 +17,7 @@ WaitCause wait_cause_of_host(const Host& host, bool is_drained) {
     if (host.stands_aside()) return WaitCause::other_mesh;
     if (lacks_majority(host)) return WaitCause::no_majority;
     if (is_drained) return WaitCause::drained;
-    if (has_failed(host.condition)) return WaitCause::host_unfit;
-    return host.cannot_win() ? WaitCause::cannot_win : WaitCause::none;
+    return has_failed(host.condition) ? WaitCause::host_unfit : WaitCause::none;
 }
 
 // All shards of a set get the same words, so that their process can log them once.
@@ -28,8 +27,6 @@ session::Pending pending_for(const ElectionName& election, const Host& host, con
     switch (session.wait_cause) {
         case WaitCause::other_mesh: return {"other_mesh", "this host stands aside for another mesh of the same name"};
         case WaitCause::no_majority: return {"no_majority", "this host reaches no majority of the voters"};
-        case WaitCause::cannot_win:
-            return {"no_majority", "the disk of this host does not write, or no majority answers at the vote ports"};
         case WaitCause::drained: return {"drained", "this host is drained"};
         case WaitCause::host_unfit: return {"check_fails", "the health check of this host " + words(host.condition)};
         case WaitCause::check_fails: return {"check_fails", "the check " + words(session.condition)};
