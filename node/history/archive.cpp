@@ -271,7 +271,7 @@ std::vector<Change> Archive::tell_with_lost(Time now, Accounts accounts) const {
         accounts.back().node = setup_.self;
         accounts.back().gap = now - last_sign;
     }
-    return protocol::tell(setup_, accounts, still_supported);
+    return protocol::tell_behind_cut(setup_, accounts, still_supported);
 }
 
 std::vector<Change> Archive::all_changes(Time now) {

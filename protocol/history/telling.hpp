@@ -16,7 +16,7 @@ namespace bellwether::protocol {
 [[nodiscard]] std::vector<Change> tell(const Setup& setup, const std::vector<Account>& accounts);
 
 // The same, if other voters still support the last leaders of these elections, which this node does not hear.
-[[nodiscard]] std::vector<Change> tell(const Setup& setup, const std::vector<Account>& accounts,
-                                       const std::set<ElectionName>& still_supported);
+[[nodiscard]] std::vector<Change> tell_behind_cut(const Setup& setup, const std::vector<Account>& accounts,
+                                                  const std::set<ElectionName>& still_supported);
 
 }  // namespace bellwether::protocol
