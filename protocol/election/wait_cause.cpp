@@ -1,5 +1,7 @@
 #include "protocol/election/wait_cause.hpp"
 
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include "protocol/base/shards.hpp"
@@ -41,10 +43,16 @@ session::Pending pending_for(const ElectionName& election, const Host& host, con
 std::vector<SessionId> tell_wait_causes(const Context& context, Sessions& sessions, bool is_drained) {
     Host& host = context.host;
     const WaitCause of_host = wait_cause_of_host(host, is_drained);
+    // Thousands of sessions may wait, and nearly all have the count of the one before, so its rival is looked up once.
+    std::optional<std::uint16_t> count;
+    bool has_rival = false;
     const auto cause_of = [&](const Session& session) {
         if (of_host != WaitCause::none) return of_host;
         if (has_failed(session.condition)) return WaitCause::check_fails;
-        const bool has_rival = host.shard_counts.rival_of(context.election, session.shards, host.now).has_value();
+        if (count != session.shards) {
+            count = session.shards;
+            has_rival = host.shard_counts.rival_of(context.election, session.shards, host.now).has_value();
+        }
         return has_rival ? WaitCause::other_count : WaitCause::none;
     };
     std::vector<SessionId> told;
