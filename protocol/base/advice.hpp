@@ -9,8 +9,8 @@ namespace bellwether::protocol {
 
 // tools/lint/manual.py checks that these sections exist.
 namespace manual {
-inline constexpr const char* maintenance = R"("Maintenance of a host" in docs/operations.md)";
-inline constexpr const char* stopping_all = R"("Stopping all hosts" in docs/operations.md)";
+inline constexpr const char* maintenance = R"("Maintenance of a host" in docs/maintenance.md)";
+inline constexpr const char* stopping_all = R"("Stopping all hosts" in docs/maintenance.md)";
 inline constexpr const char* timing = R"("The timing" in docs/changes.md)";
 inline constexpr const char* renaming = R"("Other names" in docs/changes.md)";
 inline constexpr const char* removing = R"("Removing a host" in docs/changes.md)";
@@ -22,7 +22,7 @@ inline constexpr const char* restores = R"("Restored backups and snapshots" in d
 inline constexpr const char* unreadable_disks = R"("Unreadable disks" in docs/recovery.md)";
 inline constexpr const char* too_many_elections = R"("Too many elections" in docs/recovery.md)";
 inline constexpr const char* two_meshes = R"("Two meshes" in docs/recovery.md)";
-inline constexpr const char* after_trial = R"("Begin anew after a trial" in docs/troubleshooting.md)";
+inline constexpr const char* after_trial = R"("Resetting a test mesh" in docs/troubleshooting.md)";
 }  // namespace manual
 
 // The one phrase with which a message asks for the restart of a daemon. `drain` waits for a running job, and warns

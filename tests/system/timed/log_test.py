@@ -267,7 +267,7 @@ class Mistakes(harness.TestCase):
         a, _, _ = mesh = self.mesh(lease=2, judged=False)
         mesh.stop()
         a.start(file=mesh.file("a"))
-        until_logs(a, "Begin anew after a trial")
+        until_logs(a, "Resetting a test mesh")
         until(lambda: a.status()["votes"], "a votes")
         status = a.cli("status", status=3).out
         self.assertEqual(status.count("\n- "), 1, status)
