@@ -5,7 +5,7 @@ list_stages() {
     cat <<'END'
 STAGE        MINUTES  RUN IT AFTER A CHANGE TO                   IT CHECKS
 gate              32  anything                                   all that is quick, and that a stall cannot fail
-system            50  the daemon, the command line or a script   real daemons with short timers, the drill, floods
+system            50  a program, a script or packaging/static/   real daemons with short timers, the drill, floods
 integration       55  a client, the page, the wire or a recipe   other software, all releases, these checks
 programs          35  run, shards or workers                     crowds, long campaigns, well-known programs
 search            30  protocol/ or a parser                      all seeds, years of cron, planted bugs, fuzzers
@@ -26,7 +26,7 @@ stage_gate() {
     check linters tools/lint/run.sh
     prepare tools/test.sh in_copy as_ordinary_user env CXX=g++ tools/test.sh --strict
     check skipped in_copy tests/run.py dev unit uses --skipped
-    check steady run_kinds steady
+    check steady run_in_gate steady
     check compatibility meet_last_release
     check proof tests/virtual/proof/prove.py
     check simulator simulate_briefly
@@ -162,9 +162,14 @@ unpack_archive() { tests/release/unpack.sh build/ci/build/shipped; }
 # The tests in Python run on the static programs of the archive. What cannot run there runs on the build `dev`.
 run_as_shipped() { run_kinds "$@" --programs "build/shipped/$(dpkg --print-architecture)" --rest; }
 
+# Only the gate of a release has the time to build the archive. tools/cut_release.sh sets the variable.
+run_in_gate() {
+    if [[ ${BELLWETHER_SHIPPED:-} ]]; then unpack_archive && run_as_shipped "$1"; else run_kinds "$1"; fi
+}
+
 meet_last_release() {
     build_releases "$(tail -n 1 tests/support/releases.txt)"
-    run_kinds compatibility
+    run_in_gate compatibility
 }
 
 # With the first half of the seeds.

@@ -64,6 +64,7 @@ commit=$(git rev-parse HEAD)
 files=build/v$version
 trap 'fail "\`$BASH_COMMAND\` has failed, so there is no tag; commit the cure, and run this again"' ERR
 rm -rf "$files"
+export BELLWETHER_SHIPPED=1 # The gate then tests the static programs.
 .ci/run gate
 .ci/run files
 mkdir "$files"

@@ -26,7 +26,9 @@ jobs:
   weekly:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     name: ${{ matrix.stage }}
-    runs-on: ubuntu-latest
+    # The container engines of these two stages were tried only with cgroups version 1.
+    runs-on: >-
+      ${{ (matrix.stage == 'hosts' || matrix.stage == 'kubernetes') && vars.RUNNER_WITH_CGROUPS_V1 || 'ubuntu-latest' }}
     timeout-minutes: 180
     strategy:
       fail-fast: false
@@ -36,6 +38,7 @@ jobs:
     container:
       image: buildpack-deps:bookworm-scm
       options: --init --privileged
+      volumes: [/var/tmp] # Tests keep overlays there, and the container's own overlay cannot hold another.
     steps:
       - uses: actions/checkout@v4
         with:

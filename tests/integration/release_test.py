@@ -15,6 +15,7 @@ NEXT = COMMAND.split()[-1]
 # For .ci/run: it notes its stage, fails if FAILING names that, and writes what the real one would.
 STAND_IN = """#!/bin/sh -e
 echo "stage $1"
+[ "$BELLWETHER_SHIPPED" ]
 [ "$FAILING" != $1 ]
 [ $1 = files ] || exit 0
 mkdir -p build/clients build/archives build/package

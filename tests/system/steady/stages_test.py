@@ -14,6 +14,7 @@ WITH_DAEMONS = KINDS - {"unit", "long"}
 STAND_IN = '#!/bin/sh\necho "called $0 $*"'
 # Takes the steps as .ci/run does, but neither copies nor builds.
 ALL_STAGES = """
+BELLWETHER_SHIPPED=1
 source .ci/stages.sh
 check() { "${@:2}"; }; prepare() { "${@:2}"; }; in_copy() { "$@"; }; as_ordinary_user() { "$@"; }
 for name in update_copy configure cmake micromamba plain_cmake two_commands demo_with_other_libraries; do
@@ -29,7 +30,7 @@ def names(pattern, file):
 
 class Stages(harness.TestCase):
     def setUp(self):
-        """Runs the stages with a stand-in for each script that they call."""
+        """Runs the stages as a release does, with a stand-in for each script that they call."""
         rows = run(ROOT / ".ci/run", "--list").out.splitlines()[1:]
         self.minutes = dict(row.split()[:2] for row in rows)
         self.assertEqual(len(self.minutes), len(rows), "a stage is listed twice")
@@ -73,8 +74,8 @@ class Stages(harness.TestCase):
         for script in ROOT.glob("tests/**/*.sh"):
             self.assertLessEqual(names(r"tests/run\.py \S+ (.*?)(?: --|\n)", script), {"uses"}, script)
 
-    def test_outside_the_gate_the_tests_in_python_run_on_the_programs_that_ship_and_the_rest_on_the_build(self):
-        for kind in WITH_DAEMONS - {"uses", "steady", "compatibility"}:
+    def test_the_tests_in_python_run_on_the_programs_that_ship_and_the_rest_on_the_build(self):
+        for kind in WITH_DAEMONS - {"uses"}:
             self.assertRegex(self.calls, rf"(?m)^called tests/run.py dev .*\b{kind} --programs \S+ --rest$")
 
     def test_the_workflow_runs_each_stage_that_the_gate_leaves_out_once_a_week(self):
