@@ -12,11 +12,10 @@ ASK_RELOAD = "restore the file and reload; otherwise `bellwether reload` says ho
 
 
 def section_named_in(message):
-    """A message names the start of a heading. A section of one sentence leads on to the page that has the steps."""
+    """A message names the start of a heading. Its section ends at the next heading that is not below it."""
     heading, page = re.search(r'"([\w ]+)" in (docs/\S+\.md)', message).groups()
-    section = re.split(rf"# {heading}(?::.*)?\n", (harness.ROOT / page).read_text())[1].partition("\n#")[0]
-    moved = re.fullmatch(r"\s*.*\]\((\w+\.md).*\s*", section)
-    return (harness.ROOT / "docs" / moved[1]).read_text() if moved else section
+    _, marks, rest = re.split(rf"(?m)^(#+) {heading}(?::.*)?\n", (harness.ROOT / page).read_text())
+    return re.split(rf"(?m)^#{{1,{len(marks)}}} ", rest)[0]
 
 
 def reload_as_told(node, commands):
