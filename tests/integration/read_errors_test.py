@@ -9,7 +9,7 @@ from unittest import SkipTest
 import harness
 from harness import until
 from harness.clock import NOON
-from harness.places import QUARANTINE_MS
+from harness.places import QUARANTINE_MS, can_shorten_quarantine
 
 SECTION = '"Unreadable disks" in docs/recovery.md'
 READS = "/^(p?read(64)?|open(at)?|f?access(at2?)?|(newf|f|l)?stat(at|x)?)$"  # The system calls, for strace.
@@ -121,6 +121,8 @@ class History(_OfOneVoter):
         self.a.cli("why", self.token // 1000, "--election", "fenced")
 
     def test_the_only_voter_without_a_state_takes_its_tokens_from_it(self):
+        if not can_shorten_quarantine(self.a.bin):
+            self.skipTest("these programs cannot shorten the quarantine, so its many starts would take 15 minutes")
         for file in self.stored("state.sqlite3"):
             file.unlink()
         for has_stopped in self.failed_starts(self.a, self.files):
