@@ -22,6 +22,21 @@ void start_my_service(const std::filesystem::path& run_dir) { std::thread{lead, 
 LEADER = """#include <filesystem>
 void lead(const std::filesystem::path&);
 int main(int, char** argv) { lead(argv[1]); }"""
+# The lines of the page replace UNBLOCK.
+PARENT = """#include <csignal>
+#include <iostream>
+#include <unistd.h>
+#include <bellwether/client/background_session.hpp>
+using namespace bellwether;
+int main(int, char** argv) {
+    const auto on_event = [](const client::SessionEvent& event) {
+        if (!std::holds_alternative<client::Granted>(event) || fork() != 0) return;
+        UNBLOCK
+        execlp("grep", "grep", "SigBlk", "/proc/self/status", nullptr);
+    };
+    client::BackgroundSession session{argv[1], {.election = *protocol::ElectionName::parse("backups")}, on_event};
+    pause();
+}"""
 LEADING = "Becoming the leader", "Acting as the leader"
 
 
@@ -41,7 +56,7 @@ class Page(harness.TestCase):
         return f"{name}.o"
 
     def printed(self, section):
-        block, = manual.blocks("docs/client.md", "cpp", section)
+        block = manual.blocks("docs/client.md", "cpp", section)[0]
         return self.compiled(section.split()[0], block)
 
     def linked(self, *parts):
@@ -49,7 +64,7 @@ class Page(harness.TestCase):
         return self.work / "a.out"
 
     def test_the_service_passes_the_printed_test_and_hands_over_in_a_real_mesh(self):
-        self.assertEqual(len(manual.blocks("docs/client.md", "cpp")), 4, "each block needs a test")
+        self.assertEqual(len(manual.blocks("docs/client.md", "cpp")), 5, "each block needs a test")
         service = [*map(self.printed, LEADING), self.compiled("service", SERVICE)]
         test = self.linked(*service, self.printed("Testing your program"), "-lgtest_main", "-lgtest")
         said = harness.run(test, env={"TEST_TMPDIR": f"{self.folder()}/"}).out
@@ -64,6 +79,14 @@ class Page(harness.TestCase):
         until(lambda: a.cli("stepdown", "backups", status=None).status == 0, "b can take over")
         second.until_says("written with ")
         self.assertIn("stopped", first.output())
+
+    def test_with_the_printed_lines_a_child_of_the_callback_gets_signals(self):
+        _, lines = manual.blocks("docs/client.md", "cpp", "Becoming the leader")
+        program = self.linked(self.compiled("parent", PARENT.replace("UNBLOCK", lines)))
+        a, = self.mesh("a", lease=2)
+        parent = a.spawn(program, a.run_dir)
+        parent.until_says("SigBlk")
+        self.assertRegex(parent.output(), r"SigBlk:\s+0+\n")
 
     def test_the_loop_outlasts_a_daemon_that_is_away_for_longer_than_its_timeout(self) -> None:
         program = self.linked(self.printed("Following the leader"), self.compiled("follower", FOLLOWER))

@@ -121,7 +121,7 @@ def ship():
         self.assertFalse(has_finished())
         time.sleep(end - time.monotonic())
         self.assertTrue(has_finished())
-        until(lambda: run.output().count("leading tasks") == 2, "Celery starts again", 3)
+        until(lambda: run.output().count("leading tasks with token") == 2, "Celery starts again", 3)
 
 
 class Nginx(_Program):
