@@ -1,6 +1,7 @@
 """Measures what processes that wait cost, beside the last release. docs/internals/performance.md has the command.
 
-Build both with the same flags. The runs alternate, so that a change of the host's load meets both alike.
+Build both with the same flags. A mesh of each runs at the same time, because the speed of a shared host changes from
+one minute to the next by more than two releases differ.
 """
 
 import resource
@@ -17,10 +18,10 @@ from lab.benchmark import Report
 from lab.process import cpu_seconds
 
 WAITERS, NAMES = 2000, 20
-RUNS, LOCKS, IDLE_SECONDS = 4, 30, 10
+RUNS, LOCKS, IDLE_SECONDS = 8, 30, 10
 
 
-def open_waiters(node, stack):
+def open_waiters(nodes, stack):
     """Returns a function that reads their lines for some seconds, as a daemon ends a session that does not read."""
     selector = stack.enter_context(selectors.DefaultSelector())
 
@@ -32,43 +33,60 @@ def open_waiters(node, stack):
             time.sleep(min(seconds, 0.2))
 
     for number in range(WAITERS):
-        line = stack.enter_context(socket.socket(socket.AF_UNIX))
-        line.connect(str(node.run_dir / "http.sock"))
-        line.sendall(f"POST /lead/service-{number % NAMES} HTTP/1.0\r\n\r\n".encode())
-        selector.register(line, selectors.EVENT_READ)
+        for node in nodes:
+            line = stack.enter_context(socket.socket(socket.AF_UNIX))
+            line.connect(str(node.run_dir / "http.sock"))
+            line.sendall(f"POST /lead/service-{number % NAMES} HTTP/1.0\r\n\r\n".encode())
+            selector.register(line, selectors.EVENT_READ)
         if number % 100 == 0:
             read(0.01)
     return read
 
 
+def milliseconds_of_lock(node):
+    began = time.monotonic()
+    node.run(node.bin / "bellwether", "run", "--election", "deploy", "--lock", "--", "true")
+    return 1000 * (time.monotonic() - began)
+
+
+def percents_of_a_core(nodes):
+    """What the daemon of each node takes while it has the waiters."""
+    def have_all():
+        return all(node.status()["counters"]["sessions"] == WAITERS for node in nodes)
+
+    with ExitStack() as stack:
+        read = open_waiters(nodes, stack)
+        until(lambda: read(1) or have_all())
+        read(2)
+        before = [cpu_seconds([node.daemon]) for node in nodes]
+        read(IDLE_SECONDS)
+        loads = [100 * (cpu_seconds([node.daemon]) - then) / IDLE_SECONDS for node, then in zip(nodes, before)]
+        assert have_all()
+    return loads
+
+
 class Waiters(harness.TestCase):
-    def measure(self, programs):
-        """The median milliseconds of a free lock, and the percent of a core that the daemon with the waiters takes."""
-        a, b, _ = mesh = self.mesh(lease=3, judged=False, synced=False, start=False)
+    def mesh_of(self, programs):
+        mesh = self.mesh(lease=3, judged=False, synced=False, start=False)
         for node in mesh:
             node.bin = programs
         mesh.boot()
-        times = []
-        for _ in range(LOCKS):
-            began = time.monotonic()
-            b.run(programs / "bellwether", "run", "--election", "deploy", "--lock", "--", "true")
-            times.append(1000 * (time.monotonic() - began))
-        with ExitStack() as stack:
-            read = open_waiters(a, stack)
-            until(lambda: read(1) or a.status()["counters"]["sessions"] == WAITERS)
-            read(2)
-            before = cpu_seconds([a.daemon])
-            read(IDLE_SECONDS)
-            load = 100 * (cpu_seconds([a.daemon]) - before) / IDLE_SECONDS
-            self.assertEqual(a.status()["counters"]["sessions"], WAITERS)
-        mesh.stop()
-        return statistics.median(times), load
+        return mesh
+
+    def measure(self, versions):
+        """For each version: the median time of a free lock, and the load of the waiters."""
+        meshes = [self.mesh_of(programs) for programs in versions]
+        times = zip(*([milliseconds_of_lock(mesh["b"]) for mesh in meshes] for _ in range(LOCKS)))
+        loads = percents_of_a_core([mesh["a"] for mesh in meshes])
+        for mesh in meshes:
+            mesh.stop()
+        return list(zip(map(statistics.median, times), loads))
 
     def test_beside_the_last_release(self):
         most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
         resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
         versions = {"the last release": harness.release(RELEASES[-1]), "this build": harness.BIN}
-        runs = [[self.measure(programs) for programs in versions.values()] for _ in range(RUNS)]
+        runs = [self.measure(versions.values()) for _ in range(RUNS)]
         report = Report()
         print()
         for name, figures in zip(versions, zip(*runs)):
