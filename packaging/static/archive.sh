@@ -55,7 +55,9 @@ add_man_pages() {
     if [[ $RELEASE_CPU != "$(uname -m)" ]]; then
         programs=$scratch
         for program in bellwether bellwetherd bellwether-observe; do
-            printf '#!/bin/sh\nexec qemu-%s "%s" "$@"\n' "$RELEASE_CPU" "$folder/$program" >"$programs/$program"
+            # -0: the usage line names the program as it was called, and must not have the path of this build.
+            printf '#!/bin/sh\nexec qemu-%s -0 %s "%s" "$@"\n' "$RELEASE_CPU" "$program" "$folder/$program" \
+                >"$programs/$program"
             chmod +x "$programs/$program"
         done
     fi

@@ -100,6 +100,8 @@ class Stages(harness.TestCase):
 
 class Kinds(harness.TestCase):
     def test_each_test_is_of_one_kind_and_no_file_of_tests_is_left_out(self):
+        if not (BIN.parent / "CTestTestfile.cmake").exists():
+            self.skipTest("the programs come without their build")
         # From a directory of its own, as ctest would overwrite the log of the run that this test is part of.
         folder = self.folder()
         (folder / "CTestTestfile.cmake").write_text(f'subdirs("{BIN.parent}")')
