@@ -182,13 +182,16 @@ class CauseTest(_Case):
     def test_a_timeout_gives_the_last_cause_and_guesses_none(self):
         self.now = 0
         self.patch(_platform, "now", lambda: self.now)
+        heard, hear = [], Cause.hear
+        self.patch(Cause, "hear", lambda cause, line: (hear(cause, line), heard.append(line["event"])))
         for reasons, end in ([], "s$"), (["of_a_later_version"], "s: why$"), (["drained", "not_leading"], "s$"):
             call = self.lead(timeout=0.01)
+            heard.clear()
 
             def tell():
                 for reason in reasons:
                     self.node._say("pending", reason=reason, text="why")
-                eventually(lambda: call._session)
+                eventually(lambda: "joined" in heard and heard.count("pending") == len(reasons))
                 self.now += 1
 
             self.when_it_waits(tell)
