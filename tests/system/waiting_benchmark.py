@@ -1,7 +1,7 @@
 """Measures what processes that wait cost, beside the last release. docs/internals/performance.md has the command.
 
-Build both with the same flags. A mesh of each runs at the same time, because the speed of a shared host changes from
-one minute to the next by more than two releases differ.
+Build both with the same flags. Their meshes run at the same time, because the speed of a shared host varies so much
+that it would hide a difference between them.
 """
 
 import resource
