@@ -6,7 +6,8 @@ list_stages() {
 STAGE        MINUTES  RUN IT AFTER A CHANGE TO                   IT CHECKS
 gate              32  anything                                   all that is quick, and that a stall cannot fail
 system            50  a program, a script or packaging/static/   real daemons with short timers, the drill, floods
-integration       70  a client, the page, the wire or a recipe   other software, all releases, these checks
+integration       48  a client, the page, the wire or a recipe   other software, all releases, these checks
+tables            45  run or a client                            each way to lead with each end, wait and stop signal
 programs          35  run, shards or workers                     crowds, long campaigns, well-known programs
 search            30  protocol/ or a parser                      all seeds, years of cron, planted bugs, fuzzers
 sanitizers        40  threads, lifetimes or a parser             all unit tests under ASan, UBSan and TSan
@@ -51,6 +52,14 @@ stage_integration() {
     prepare releases build_releases
     check tests run_as_shipped integration
     check "host project" tests/integration/host_project_test.sh "$PWD/build/ci/build/dev"
+}
+
+stage_tables() {
+    prepare install install_for --ci
+    prepare build build_dev bellwetherd bellwether bellwether_c
+    prepare archive unpack_archive
+    prepare releases build_releases a1c7d34f 7ca99a3f 14eacee8
+    check tests run_as_shipped tables
 }
 
 stage_programs() {

@@ -50,6 +50,7 @@ AT_A_TIME = {
     "integration": min(5 * PROCESSORS, 20),
     "long": PROCESSORS,
     "programs": PROCESSORS,
+    "tables": 1,
     "flood": 1,
     "benchmark": 1,
 }

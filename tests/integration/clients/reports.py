@@ -1,4 +1,4 @@
-"""The tests of clients_test.py for what a package reports of a run. ../ends_test.py has what real daemons make of it.
+"""The tests of clients_test.py for what a package reports of a run. ../tables/ has what real daemons make of it.
 
 The drivers pass $RELEASE_ON_ERROR.
 """

@@ -1,4 +1,4 @@
-"""The table of ../ends_test.py: each way to lead meets each end of a run.
+"""The table of ../tables/ends_test.py: each way to lead meets each end of a run.
 
     table.py        the ends, what must follow from each, and the cells
     stories.py      how each end is brought about

@@ -1,4 +1,4 @@
-"""The table of ../waiting_test.py: each way to lead meets each end of a wait.
+"""The table of ../tables/waiting_test.py: each way to lead meets each end of a wait.
 
     table.py    the cells, and the story of each row
     wait.py     the waiter of one cell, and the sessions around it

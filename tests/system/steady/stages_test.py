@@ -46,10 +46,10 @@ class Stages(harness.TestCase):
         calls = re.findall(rf"(?m)^called {script} (?!.*--(?:only|without|skipped))(.*)", self.calls)
         return set(" ".join(calls).split())
 
-    def test_the_list_has_each_stage_and_only_two_may_take_an_hour(self):
+    def test_the_list_has_each_stage_and_only_the_analyser_may_take_an_hour(self):
         self.assertEqual(set(self.minutes), names(r"stage_(\w+)\(\)", ".ci/stages.sh"))
         long = {stage for stage, minutes in self.minutes.items() if int(minutes) >= 60}
-        self.assertLessEqual(long, {"analyser", "integration"})  # The latter first builds the archive and all releases.
+        self.assertLessEqual(long, {"analyser"})
         self.assertIn("gate system", run(ROOT / ".ci/run", "sytem", status=2).err)
 
     def test_each_kind_of_test_and_each_linter_is_run(self):

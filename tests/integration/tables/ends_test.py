@@ -1,4 +1,4 @@
-"""Each way to lead meets each end of a run: the tables of docs/internals/failures.md. ends/ has their parts.
+"""Each way to lead meets each end of a run: the tables of docs/internals/failures.md. ../ends/ has their parts.
 
 The cells of a class run side by side. BELLWETHER_CELLS chooses some by a regular expression, such as `Go_kill`.
 BELLWETHER_ROUND, from 0 to 7, gives each way and end another kind, host and timing.

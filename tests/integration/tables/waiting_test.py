@@ -1,4 +1,4 @@
-"""Each way to lead meets each end of a wait. The folder waiting/ has the table and its parts.
+"""Each way to lead meets each end of a wait. The folder ../waiting/ has the table and its parts.
 
 The cells of a class run side by side. BELLWETHER_CELLS chooses some by a regular expression, such as `Go_told`.
 """
