@@ -128,6 +128,10 @@ class MixedWith14eacee8(MixedWithb5445a6e):
     RELEASE = "14eacee8"
 
 
+class MixedWith0a06a2cd(MixedWithb5445a6e):
+    RELEASE = "0a06a2cd"
+
+
 class StateOf70c10ed(_State):
     RELEASE = "70c10ed"
 
@@ -233,6 +237,10 @@ class StateOf14eacee8(StateOfd66b8d2):
     RELEASE = "14eacee8"
 
 
+class StateOf0a06a2cd(StateOfd66b8d2):
+    RELEASE = "0a06a2cd"
+
+
 class WorkersWithb5445a6e(harness.TestCase):
     RELEASE = "b5445a6e"
 
@@ -284,6 +292,10 @@ class WorkersWithe3a4b995(WorkersWithb5445a6e):
 
 class WorkersWith14eacee8(WorkersWithb5445a6e):
     RELEASE = "14eacee8"
+
+
+class WorkersWith0a06a2cd(WorkersWithb5445a6e):
+    RELEASE = "0a06a2cd"
 
 
 class LocksWith6aab6649(harness.SteadyCase):
