@@ -7,7 +7,7 @@ STAGE        MINUTES  RUN IT AFTER A CHANGE TO                   IT CHECKS
 gate              32  anything                                   all that is quick, and that a stall cannot fail
 system            50  a program, a script or packaging/static/   real daemons with short timers, the drill, floods
 integration       48  a client, the page, the wire or a recipe   other software, all releases, these checks
-tables            45  run or a client                            each way to lead with each end, wait and stop signal
+tables            45  run, a client or the daemon's sessions     each way to lead with each end, wait and stop signal
 programs          35  run, shards or workers                     crowds, long campaigns, well-known programs
 search            30  protocol/ or a parser                      all seeds, years of cron, planted bugs, fuzzers
 sanitizers        40  threads, lifetimes or a parser             all unit tests under ASan, UBSan and TSan
