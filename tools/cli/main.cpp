@@ -40,7 +40,8 @@ std::string versions() {
 std::string no_such_subcommand(const CLI::App& app, const std::string& word) {
     std::vector<std::string_view> names;
     for (const CLI::App* subcommand : app.get_subcommands(nullptr)) names.emplace_back(subcommand->get_name());
-    const auto meant = bellwether::node::nearest(word, names);
+    auto meant = bellwether::node::nearest(word, names);
+    if (meant && word == "un" + std::string{*meant}) meant.reset();  // The user wants the opposite.
     return "there is no subcommand " + word +
            (meant ? "; did you mean `bellwether " + std::string{*meant} + "`?" : "; see bellwether --help");
 }

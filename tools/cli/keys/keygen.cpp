@@ -134,7 +134,8 @@ void add_steps(CLI::App& keygen, CLI::Option& mesh, CLI::Option& mode, CLI::Opti
     };
     add("--new-key", options.new_key, "Step 1: add a second public key of these nodes to the configuration");
     add("--use-new-key", options.use_new_key,
-        "Step 2, on the host that has the new secret: replace the old secret with it");
+        "Step 2, on the host that has the new secret: replace the old secret with it. Drain a distant voter first, "
+        "and undrain it when its links are up again");
     add("--drop-old-key", options.drop_old_key,
         "Step 3: remove the old public keys of these nodes from the configuration");
     steps->require_option(0, 1);
@@ -177,10 +178,10 @@ void add_keygen(CLI::App& app, int& exit_status) {
         "Exit status: 0 done, 1 failed and nothing was changed, 2 wrong arguments or an error in the configuration.\n"
         "\n"
         "Examples:\n"
-        "  bellwether keygen --mesh mesh.toml                   # keys for a whole mesh\n"
-        "  bellwether keygen --mesh mesh.toml --workers         # and for its workers\n"
-        "  bellwether keygen --mesh mesh.toml --new-key alpha   # begin to replace one\n"
-        "  bellwether keygen --out alpha.secret                 # a single key pair");
+        "  bellwether keygen --mesh mesh.toml\n"
+        "  bellwether keygen --mesh mesh.toml --workers\n"
+        "  bellwether keygen --mesh mesh.toml --new-key alpha\n"
+        "  bellwether keygen --out alpha.secret");
     keygen->callback([options, &exit_status] { exit_status = run_keygen(*options); });
 }
 

@@ -210,6 +210,11 @@ KeygenReport add_new_keys(KeyedMesh& mesh, const std::vector<std::string>& names
     } else if (mesh.config().workers) {
         report.next += "; before that, " + step_to_update_workers(mesh.config());
     }
+    if (!is_for_workers(mesh, names)) {
+        report.next +=
+            ". If a voter is distant from the others, as in another region, run `bellwether drain` there before "
+            "--use-new-key: the new key closes its links, which can kill its work";
+    }
     return report;
 }
 
@@ -223,7 +228,8 @@ KeygenReport use_new_keys(const KeyedMesh& mesh, const std::vector<std::string>&
         report.is_changed = report.is_changed || report.nodes.back().is_changed;
     }
     report.next =
-        "run `bellwether reload` on that host; when `bellwether status` shows all links up again, run --drop-old-key " +
+        "run `bellwether reload` on that host, and before that `bellwether drain` if it is a distant voter; when "
+        "`bellwether status` shows all links up again, undrain it, and run --drop-old-key " +
         with_commas(names);
     if (is_for_workers(mesh, names)) {
         report.next = "give " + node::workers_secret_file(mesh.config()).string() +

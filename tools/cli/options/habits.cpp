@@ -24,6 +24,7 @@ std::string pointer_for_habit(const std::vector<std::string>& words) {
         {"member list", "`bellwether status` lists the nodes"},
         {"endpoint", "`bellwether status` shows all nodes, and what is wrong with them"},
         {"move-leader", "`bellwether transfer NODE` moves the lead"},
+        {"unpause", "`bellwether resume NAME` ends a pause"},
         {"elect", "`bellwether run --election NAME -- COMMAND` runs a command on the host that is elected"},
         {"lock", "`bellwether run --election NAME --lock -- COMMAND` runs a command on one host at a time"}};
     std::string typed;

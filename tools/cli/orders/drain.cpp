@@ -95,13 +95,13 @@ void add_drain(CLI::App& app, int& exit_status) {
         ->excludes(hold);
     add_handover_options(*drain, *options);
     drain->footer(
-        "Warns if the mesh has no majority without this host, and exits with 0 all the same.\n"
+        "Warns if the mesh has no majority without this host, and exits with 0 all the same. So a drain alone "
+        "does not make a reboot safe: to reboot a voter, use the commands at the top of docs/maintenance.md.\n"
+        "The first example keeps a voter drained for longer work, and checks that no other voter has failed during "
+        "the drain. The second one ends that drain. The third one, on a voter, takes the work from a worker.\n"
         "Examples:\n"
-        "  # Reboot a voter:\n"
-        "  bellwether forecast && bellwether drain --keep && reboot\n"
-        "  # After the reboot, let it lead again:\n"
+        "  bellwether forecast && bellwether drain --keep && bellwether status --wait 2m\n"
         "  until bellwether status --ready; do sleep 1; done; bellwether undrain\n"
-        "  # On a voter, take the work from a worker:\n"
         "  bellwether drain web-3 --for 1h");
     drain->callback([options, &exit_status] { exit_status = run_drain(*options); });
 }

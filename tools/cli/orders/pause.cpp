@@ -78,6 +78,13 @@ protocol::ControlReply await_stop(const MeshOrder& order, const protocol::Electi
     }
 }
 
+// With --force, `pause indexer 1h` would pause both names until a resume.
+std::string advice_for_unknown(const protocol::ElectionName& name) {
+    if (std::holds_alternative<protocol::Duration>(node::parse_duration(name.str())))
+        return " To end the pause after that time, write --for " + name.str();
+    return " Add --force for work that has not run yet, or for an idle lock that the mesh has forgotten";
+}
+
 // One wrong name, or one too many, pauses nothing.
 std::optional<protocol::ControlReply> refusal_of_names(const MeshOrder& order, const PauseOptions& options) {
     const protocol::Status status = order.status();
@@ -93,7 +100,7 @@ std::optional<protocol::ControlReply> refusal_of_names(const MeshOrder& order, c
     for (const protocol::ElectionName& name : options.names) {
         auto unknown = order.refusal_of_unknown(status, name);
         if (!unknown) continue;
-        unknown->text += " Add --force for work that has not run yet, or for an idle lock that the mesh has forgotten";
+        unknown->text += advice_for_unknown(name);
         return unknown;
     }
     return std::nullopt;
