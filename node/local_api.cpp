@@ -59,7 +59,7 @@ void make_if_missing(const RunDirectory& directory, std::string_view name, const
 }
 
 // Keeps the old listener, because closing it would close all its connections.
-Worker::Job binding_again(auto& server, const RunDirectory& directory, std::string_view name) {
+SocketThread::Job binding_again(auto& server, const RunDirectory& directory, std::string_view name) {
     return [&server, directory, name] { make_if_missing(directory, name, [&] { bind_ipc(server, directory, name); }); };
 }
 
@@ -115,19 +115,19 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
     // Last, because their threads use the members above, and what fails before must not find them running.
     limiter_.start();
     leader_.start();
-    worker_.poller().watch(control_.readiness());
-    worker_.poller().watch(sessions_.fd());
-    worker_.poller().watch(kill_socket_.fd());
-    worker_.start([this] { return turn(); });
+    thread_.poller().watch(control_.readiness());
+    thread_.poller().watch(sessions_.fd());
+    thread_.poller().watch(kill_socket_.fd());
+    thread_.start([this] { return turn(); });
 }
 
 LocalApi::~LocalApi() {
     end_turn();
     leader_.stop();
-    worker_.stop();
+    thread_.stop();
 }
 
-Worker::Rest LocalApi::turn() {
+SocketThread::Rest LocalApi::turn() {
     bool has_more = control_.receive();
     // After a pause of the daemon, the end of a process may be seen before the thread of ZeroMQ has read its report.
     sessions_.take_dead([&] {
@@ -135,7 +135,7 @@ Worker::Rest LocalApi::turn() {
         bool is_on_its_way = true;
         while ((is_on_its_way || has_more) && clock_now() < give_up_at) {
             is_on_its_way = control_.has_last_words_on_their_way();
-            worker_.do_posted_jobs();
+            thread_.do_posted_jobs();
             has_more = control_.receive();
             if (is_on_its_way) (void)::ppoll(nullptr, 0, &time_for_zeromq, nullptr);
         }
@@ -147,10 +147,10 @@ Worker::Rest LocalApi::turn() {
 
 HttpSessions::Registry LocalApi::registry_for_http() {
     const auto hear = [this](std::uint64_t caller, const PeerProcess& process, const SessionRegistry::Said& said) {
-        worker_.post([=, this] { sessions_.hear(clock_now(), {Interface::http, caller}, process, said); });
+        thread_.post([=, this] { sessions_.hear(clock_now(), {Interface::http, caller}, process, said); });
     };
     const auto lose = [this](std::uint64_t caller) {
-        worker_.post([=, this] { sessions_.lose({Interface::http, caller}); });
+        thread_.post([=, this] { sessions_.lose({Interface::http, caller}); });
     };
     return {.hear = hear, .lose = lose};
 }
@@ -172,7 +172,7 @@ void LocalApi::tell_process(Caller caller, const protocol::session::FromNode& me
 }
 
 void LocalApi::change(const protocol::Setup& setup) {
-    worker_.post([this, members = setup.members] { control_.change(members); });
+    thread_.post([this, members = setup.members] { control_.change(members); });
 }
 
 void LocalApi::perform(const protocol::Answer& answer) {
@@ -181,8 +181,8 @@ void LocalApi::perform(const protocol::Answer& answer) {
 
 void LocalApi::end_turn() {
     if (of_this_turn_.empty()) return;
-    worker_.post([this, jobs = std::exchange(of_this_turn_, {})] {
-        for (const Worker::Job& job : jobs) job();
+    thread_.post([this, jobs = std::exchange(of_this_turn_, {})] {
+        for (const SocketThread::Job& job : jobs) job();
         control_.flush();
         http_.flush();
     });
@@ -202,7 +202,7 @@ void LocalApi::reply(std::uint64_t caller, const protocol::ControlReply& answer)
 }
 
 void LocalApi::reply(std::uint64_t caller, const protocol::Frame& frame) {
-    worker_.post([this, caller, copy = frame]() mutable {
+    thread_.post([this, caller, copy = frame]() mutable {
         if (caller < first_http_caller) return control_.reply(caller, copy);
         http_.show(static_cast<Listing>(caller - first_http_caller), std::move(copy));
     });
@@ -211,7 +211,7 @@ void LocalApi::reply(std::uint64_t caller, const protocol::Frame& frame) {
 void LocalApi::reply(StatusAsked asked, protocol::Status status, std::vector<protocol::Counter> counters) {
     const std::vector<protocol::Counter> own = this->counters();
     counters.insert(counters.end(), own.begin(), own.end());
-    worker_.post([this, asked, status = std::move(status), counters = std::move(counters)]() mutable {
+    thread_.post([this, asked, status = std::move(status), counters = std::move(counters)]() mutable {
         for (const protocol::Counter& counter : sessions_.counters()) counters.push_back(counter);
         http_.show(status, counters);
         if (asked.via == Interface::control) control_.show(status, counters);
@@ -219,14 +219,14 @@ void LocalApi::reply(StatusAsked asked, protocol::Status status, std::vector<pro
 }
 
 void LocalApi::reply_to_probes(protocol::Status status) {
-    worker_.post([this, status = std::move(status)]() mutable { http_.show_to_probes(std::move(status)); });
+    thread_.post([this, status = std::move(status)]() mutable { http_.show_to_probes(std::move(status)); });
 }
 
 void LocalApi::serve_kill_socket() {
     const std::filesystem::path path = directory_.socket(protocol::kill_socket);
     const auto listener = std::make_shared<Descriptor>(listen_at(path));
     directory_.admit(path);
-    worker_.post([this, listener] { kill_socket_.serve(std::move(*listener)); });
+    thread_.post([this, listener] { kill_socket_.serve(std::move(*listener)); });
 }
 
 void LocalApi::serve_http() {
@@ -255,7 +255,7 @@ void LocalApi::stay_reachable() {
     // If only the sockets were removed, the lock file still exists and we hold it.
     if (!std::filesystem::exists(run_dir_ / "lock")) lock_.emplace(run_dir_, "run directory");
     leader_.post(binding_again(leader_, directory_, protocol::leader_socket));
-    worker_.post(binding_again(control_, directory_, protocol::control_socket));
+    thread_.post(binding_again(control_, directory_, protocol::control_socket));
     make_if_missing(directory_, protocol::kill_socket, [this] { serve_kill_socket(); });
     make_if_missing(directory_, protocol::http_socket, [this] { serve_http(); });
 }

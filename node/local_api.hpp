@@ -20,7 +20,7 @@
 #include "node/local/run_directory.hpp"
 #include "node/local_news.hpp"
 #include "node/os/mailbox.hpp"
-#include "node/os/worker.hpp"
+#include "node/os/socket_thread.hpp"
 #include "node/sessions/kill_socket.hpp"
 #include "node/sessions/session_registry.hpp"
 #include "node/state/directory_lock.hpp"
@@ -55,7 +55,7 @@ public:
     void perform(const protocol::KillHeld& kill) { pass_to_sessions(kill); }
     void perform(const protocol::SessionOver& over) { pass_to_sessions(over); }
 
-    // Passes on what was performed since the last call, with one wake-up of the worker.
+    // Passes on what was performed since the last call, with one wake-up of the thread.
     void end_turn();
     void reply(std::uint64_t caller, const protocol::ControlReply& answer);
     void reply(std::uint64_t caller, const protocol::Frame& frame);
@@ -76,7 +76,7 @@ public:
     [[nodiscard]] RecentChanges& changes() { return changes_; }
 
 private:
-    [[nodiscard]] Worker::Rest turn();
+    [[nodiscard]] SocketThread::Rest turn();
     [[nodiscard]] HttpSessions::Registry registry_for_http();
     void ask_for_http(const ReplyCache::Question& question);
     void tell_process(Caller caller, const protocol::session::FromNode& message);
@@ -99,13 +99,13 @@ private:
     RecentChanges changes_;
     LeaderPublisher leader_;
     // The thread of the next three. HTTP posts to it for as long as it has connections.
-    Worker worker_{"control.sock"};
+    SocketThread thread_{"control.sock"};
     SessionRegistry sessions_;
     ControlServer control_;
     KillSocket kill_socket_;
     HttpApi http_;
     std::optional<Endpoint> http_port_;  // Not served yet.
-    std::vector<Worker::Job> of_this_turn_;  // For the worker. Only the loop uses it.
+    std::vector<SocketThread::Job> of_this_turn_;  // For the thread. Only the loop uses it.
     ConnectionLimiter limiter_;  // Must end before the sockets that it watches.
 };
 

@@ -77,7 +77,7 @@ SelfCheck::SelfCheck(const Config& config, const NodeConfig& self, std::filesyst
     if (std::error_code ignored; std::filesystem::is_regular_file(file_, ignored)) {
         changes_.emplace(std::vector{file_, secret_file_});
     }
-    worker_.start([this] { return turn(); });
+    thread_.start([this] { return turn(); });
 }
 
 std::vector<protocol::Trouble> SelfCheck::troubles() const {
@@ -93,7 +93,7 @@ void SelfCheck::look_for_obstacle() {
     next_look_ = clock_now() + look_again_after;
 }
 
-Worker::Rest SelfCheck::turn() {
+SocketThread::Rest SelfCheck::turn() {
     std::vector<protocol::Trouble> found;
     if (const std::string lack = lack_of_descriptors(); !lack.empty()) {
         found.push_back({"limit_near", lack});

@@ -11,7 +11,7 @@
 
 #include "node/config/config.hpp"
 #include "node/os/file_watch.hpp"
-#include "node/os/worker.hpp"
+#include "node/os/socket_thread.hpp"
 #include "node/state/opened_file.hpp"
 #include "protocol/base/trouble.hpp"
 
@@ -27,7 +27,7 @@ public:
     [[nodiscard]] std::vector<protocol::Trouble> troubles() const;
 
 private:
-    Worker::Rest turn();
+    SocketThread::Rest turn();
     void look_for_obstacle();
     [[nodiscard]] std::optional<protocol::Trouble> loss_of_state();
     [[nodiscard]] std::string why_no_start();
@@ -48,7 +48,7 @@ private:
     mutable std::mutex mutex_;
     std::vector<protocol::Trouble> troubles_;
 
-    Worker worker_{"self-check"};  // Last, because its thread uses the others.
+    SocketThread thread_{"self-check"};  // Last, because it uses the other members.
 };
 
 }  // namespace bellwether::node

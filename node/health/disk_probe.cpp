@@ -42,11 +42,11 @@ int try_to_write(const std::filesystem::path& path) {
 
 DiskProbe::DiskProbe(std::filesystem::path directory, Duration lease)
     : directory_{std::move(directory)}, lease_{lease}, due_{clock_now() + probe_every} {
-    worker_.start([this] { return turn(); });
+    thread_.start([this] { return turn(); });
 }
 
 void DiskProbe::suspect() {
-    worker_.post([this] { due_ = protocol::long_ago; });
+    thread_.post([this] { due_ = protocol::long_ago; });
 }
 
 std::optional<Trouble> DiskProbe::trouble(Time now) const {
@@ -55,7 +55,7 @@ std::optional<Trouble> DiskProbe::trouble(Time now) const {
     return Trouble{"slow_disk", "a write hangs"};
 }
 
-Worker::Rest DiskProbe::turn() {
+SocketThread::Rest DiskProbe::turn() {
     if (clock_now() >= due_ || looks_bad()) {
         std::unique_lock lock{mutex_};
         probing_since_ = clock_now();

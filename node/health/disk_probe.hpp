@@ -7,7 +7,7 @@
 #include <mutex>
 #include <optional>
 
-#include "node/os/worker.hpp"
+#include "node/os/socket_thread.hpp"
 #include "protocol/base/trouble.hpp"
 
 namespace bellwether::node {
@@ -23,7 +23,7 @@ public:
     [[nodiscard]] std::optional<protocol::Trouble> trouble(protocol::Time now) const;
 
 private:
-    Worker::Rest turn();
+    SocketThread::Rest turn();
     [[nodiscard]] bool looks_bad() const;
     [[nodiscard]] std::optional<protocol::Trouble> probe();
 
@@ -36,7 +36,7 @@ private:
     std::optional<protocol::Trouble> trouble_;
     protocol::Time probing_since_ = protocol::never;
 
-    Worker worker_{"disk probe"};  // Last, because its thread uses the others.
+    SocketThread thread_{"disk probe"};  // Last, because it uses the other members.
 };
 
 }  // namespace bellwether::node

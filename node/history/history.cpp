@@ -71,16 +71,16 @@ History::History(const std::filesystem::path& state_directory, const protocol::S
       last_tokens_{tokens_in(archive_.last_accounts())},
       last_counts_{counts_in(archive_.last_accounts())},
       recorder_{setup, past(life_, archive_.last_accounts())} {
-    worker_.start([this] { return Worker::Rest{.until = archive_.keep_deadlines(clock_now())}; });
+    thread_.start([this] { return SocketThread::Rest{.until = archive_.keep_deadlines(clock_now())}; });
     post([this] { life_.sync(); });
 }
 
-History::~History() { worker_.stop(); }
+History::~History() { thread_.stop(); }
 
-bool History::post(Worker::Job job) {
+bool History::post(SocketThread::Job job) {
     if (waiting_ >= max_waiting_accounts) return false;
     ++waiting_;
-    worker_.post([this, job = std::move(job)] {
+    thread_.post([this, job = std::move(job)] {
         --waiting_;
         job();
         is_full_ = archive_.is_full();
@@ -150,7 +150,7 @@ void History::trim(std::set<protocol::ElectionName> in_use) {
         is_full_ = false;
         is_trimming_ = false;
     };
-    worker_.post(job);  // Also if too many accounts wait, because there is only one such job at a time.
+    thread_.post(job);  // Also if too many accounts wait, because there is only one such job at a time.
 }
 
 // Not after each step: if many elections lose their leader with one host, each of them is a change to the whole list.

@@ -15,7 +15,7 @@
 #include "node/history/recent_changes.hpp"
 #include "node/local_news.hpp"
 #include "node/os/mailbox.hpp"
-#include "node/os/worker.hpp"
+#include "node/os/socket_thread.hpp"
 #include "protocol/history/recorder.hpp"
 #include "protocol/step/action.hpp"
 #include "protocol/step/event.hpp"
@@ -71,7 +71,7 @@ public:
     void end(const EndOfLife& end);
 
 private:
-    bool post(Worker::Job job);
+    bool post(SocketThread::Job job);
     void tell_lost();
 
     LifeNote life_;
@@ -79,7 +79,7 @@ private:
     protocol::Time next_look_ = protocol::long_ago;
     protocol::Time keep_fresh_at_ = protocol::long_ago;  // The note of this life.
     Mailbox<protocol::Send> to_send_;
-    Archive archive_;  // Used by the worker's thread, once it runs.
+    Archive archive_;  // Used by the thread, once it runs.
     protocol::LastTokens last_tokens_;
     protocol::LastCounts last_counts_;
     protocol::Recorder recorder_;
@@ -88,7 +88,7 @@ private:
     std::atomic<bool> is_trimming_ = false;
     protocol::MeshId mesh_{};
     std::atomic<std::size_t> waiting_ = 0;  // Jobs.
-    Worker worker_{"history"};  // Last, because its thread uses the others.
+    SocketThread thread_{"history"};  // Last, because it uses the other members.
 };
 
 }  // namespace bellwether::node

@@ -11,16 +11,16 @@
 namespace bellwether::node {
 
 RecordStore::RecordStore(const std::filesystem::path& state_directory) : file_{state_directory} {
-    worker_.start([this] { return try_to_write(); });
+    thread_.start([this] { return try_to_write(); });
 }
 
 void RecordStore::begin_write(protocol::jobs::Write write) {
-    worker_.post([this, changes = std::move(write)] { unwritten_ = changes; });
+    thread_.post([this, changes = std::move(write)] { unwritten_ = changes; });
 }
 
 // Votes have room set aside, so a disk without room, inodes or quota need not end the node and its services. It
 // confirms no claim meanwhile.
-Worker::Rest RecordStore::try_to_write() {
+SocketThread::Rest RecordStore::try_to_write() {
     if (!unwritten_) return {};
     try {
         file_.write(*unwritten_);

@@ -10,7 +10,7 @@
 
 #include "node/jobs/record_file.hpp"
 #include "node/os/mailbox.hpp"
-#include "node/os/worker.hpp"
+#include "node/os/socket_thread.hpp"
 #include "protocol/jobs/ledger.hpp"
 
 namespace bellwether::node {
@@ -33,7 +33,7 @@ public:
     [[nodiscard]] std::string failure() const;
 
 private:
-    Worker::Rest try_to_write();
+    SocketThread::Rest try_to_write();
     std::string note_failure(std::string failure);  // Returns the one before.
 
     RecordFile file_;
@@ -41,7 +41,7 @@ private:
     mutable std::mutex mutex_;
     std::string failure_;
     Mailbox<std::exception_ptr> ends_;  // Null after a success.
-    Worker worker_{"records of jobs"};  // Last, because its thread uses the others.
+    SocketThread thread_{"records of jobs"};  // Last, because it uses the other members.
 };
 
 }  // namespace bellwether::node

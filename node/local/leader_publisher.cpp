@@ -8,13 +8,13 @@ LeaderPublisher::LeaderPublisher(zmq::context_t& context, Refusals& refusals, Te
     : tell_{std::move(tell)}, announcer_{context, refusals} {}
 
 void LeaderPublisher::start() {
-    worker_.poller().watch(announcer_.readiness());
-    worker_.poller().watch(waiting_event().fd());
-    worker_.start([this] {
+    thread_.poller().watch(announcer_.readiness());
+    thread_.poller().watch(waiting_event().fd());
+    thread_.start([this] {
         const bool has_more = announcer_.receive();
         tell_listened();
         topics_ = announcer_.prefixes();
-        return Worker::Rest{.has_more = has_more};
+        return SocketThread::Rest{.has_more = has_more};
     });
 }
 

@@ -12,7 +12,7 @@
 #include "node/guard/connection_limiter.hpp"
 #include "node/guard/refusals.hpp"
 #include "node/local/announcer.hpp"
-#include "node/os/worker.hpp"
+#include "node/os/socket_thread.hpp"
 #include "protocol/step/action.hpp"
 #include "protocol/step/event.hpp"
 
@@ -27,13 +27,13 @@ public:
     // Call these once, in this order. The limiter must end after stop(), and before this object does.
     void guard_with(ConnectionLimiter& limiter) { announcer_.guard_with(limiter); }
     void start();
-    void stop() { worker_.stop(); }
+    void stop() { thread_.stop(); }
 
     // Throws zmq::error_t. After start() only in a job.
     void bind(const std::string& endpoint) { announcer_.bind(endpoint); }
 
     // From any thread. Nothing here waits for its thread.
-    void post(Worker::Job job) { worker_.post(std::move(job)); }
+    void post(SocketThread::Job job) { thread_.post(std::move(job)); }
     void announce(const protocol::Announcement& announcement);
     void hide(const protocol::HideDeadline& deadline);
     [[nodiscard]] std::size_t topics() const { return topics_; }  // To which there are subscriptions.
@@ -44,7 +44,7 @@ private:
     Tell tell_;
     Announcer announcer_;
     std::atomic<std::size_t> topics_{0};
-    Worker worker_{"leader.sock"};  // Last, because its thread uses the others.
+    SocketThread thread_{"leader.sock"};  // Last, because it uses the other members.
 };
 
 }  // namespace bellwether::node

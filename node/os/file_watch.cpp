@@ -33,9 +33,9 @@ bool FileChanges::has_new_state() {
 
 FileWatch::FileWatch(std::vector<std::filesystem::path> files, std::function<void()> on_change)
     : changes_{std::move(files)}, on_change_{std::move(on_change)} {
-    worker_.start([this] {
+    thread_.start([this] {
         (void)try_alone("watching the files", [this] { look(); });
-        return Worker::Rest{.until = clock_now() + std::chrono::seconds{1}};
+        return SocketThread::Rest{.until = clock_now() + std::chrono::seconds{1}};
     });
 }
 

@@ -7,7 +7,7 @@
 #include <functional>
 #include <vector>
 
-#include "node/os/worker.hpp"
+#include "node/os/socket_thread.hpp"
 
 namespace bellwether::node {
 
@@ -46,7 +46,7 @@ private:
     FileChanges changes_;
     std::function<void()> on_change_;
     bool has_untold_change_ = false;
-    Worker worker_{"file watch"};
+    SocketThread thread_{"file watch"};
 };
 
 }  // namespace bellwether::node

@@ -11,7 +11,7 @@
 
 namespace bellwether::node {
 
-class Worker {
+class SocketThread {
 public:
     using Job = std::function<void()>;
 
@@ -24,10 +24,10 @@ public:
     using Turn = std::function<Rest()>;
 
     // An exception in a job or a turn ends the process, with this name in the log.
-    explicit Worker(const char* name);
-    ~Worker() { stop(); }
-    Worker(const Worker&) = delete;
-    Worker& operator=(const Worker&) = delete;
+    explicit SocketThread(const char* name);
+    ~SocketThread() { stop(); }
+    SocketThread(const SocketThread&) = delete;
+    SocketThread& operator=(const SocketThread&) = delete;
 
     // Add all descriptors before start().
     [[nodiscard]] Poller& poller() { return poller_; }

@@ -1,4 +1,4 @@
-#include "node/os/worker.hpp"
+#include "node/os/socket_thread.hpp"
 
 #include <atomic>
 #include <stdexcept>
@@ -17,39 +17,39 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST(AWorker, DoesItsJobsInTheOrderInWhichTheyWerePostedEvenIfItEnds) {
+TEST(ASocketThread, DoesItsJobsInTheOrderInWhichTheyWerePostedEvenIfItEnds) {
     std::vector<int> done;
     {
-        Worker worker{"test"};
-        worker.start([] { return Worker::Rest{}; });
-        for (int i = 0; i < 1000; ++i) worker.post([&done, i] { done.push_back(i); });
+        SocketThread thread{"test"};
+        thread.start([] { return SocketThread::Rest{}; });
+        for (int i = 0; i < 1000; ++i) thread.post([&done, i] { done.push_back(i); });
     }
     ASSERT_EQ(done.size(), 1000U);
     for (int i = 0; i < 1000; ++i) EXPECT_EQ(done.at(static_cast<std::size_t>(i)), i);
 }
 
-TEST(AWorker, WakesAtTheTimeThatItsTurnNames) {
+TEST(ASocketThread, WakesAtTheTimeThatItsTurnNames) {
     std::atomic<int> turns{0};
-    Worker worker{"test"};
-    worker.start([&] { return Worker::Rest{.until = ++turns < 5 ? clock_now() + 1ms : protocol::never}; });
+    SocketThread thread{"test"};
+    thread.start([&] { return SocketThread::Rest{.until = ++turns < 5 ? clock_now() + 1ms : protocol::never}; });
     EXPECT_TRUE(tests::eventually([&] { return turns == 5; }));
 }
 
-TEST(AWorker, DoesNotSleepWhileThereIsMore) {
+TEST(ASocketThread, DoesNotSleepWhileThereIsMore) {
     std::atomic<int> turns{0};
-    Worker worker{"test"};
-    worker.start([&] { return Worker::Rest{.has_more = ++turns < 1000}; });
+    SocketThread thread{"test"};
+    thread.start([&] { return SocketThread::Rest{.has_more = ++turns < 1000}; });
     EXPECT_TRUE(tests::eventually([&] { return turns == 1000; }));
 }
 
-TEST(AWorker, WhoseJobThrowsEndsTheDaemonWithItsNameAndTheErrorInTheLog) {
+TEST(ASocketThread, WhoseJobThrowsEndsTheDaemonWithItsNameAndTheErrorInTheLog) {
     GTEST_FLAG_SET(death_test_style, "threadsafe");
     const auto fail = [] {
         prepare_process();
         const Log log{{.format = LogFormat::json}};
-        Worker worker{"history"};
-        worker.start([] { return Worker::Rest{}; });
-        worker.post([] { throw std::out_of_range{"no such key"}; });
+        SocketThread thread{"history"};
+        thread.start([] { return SocketThread::Rest{}; });
+        thread.post([] { throw std::out_of_range{"no such key"}; });
     };
     EXPECT_EXIT(fail(), ::testing::ExitedWithCode(1), "[{].*the thread ..history.. has failed.*: no such key");
 }

@@ -1,4 +1,4 @@
-#include "node/os/worker.hpp"
+#include "node/os/socket_thread.hpp"
 
 #include <utility>
 
@@ -6,27 +6,27 @@
 
 namespace bellwether::node {
 
-Worker::Worker(const char* name) : name_{name} {
+SocketThread::SocketThread(const char* name) : name_{name} {
     poller_.watch(jobs_.fd());
     poller_.watch(alarm_.fd());
 }
 
-void Worker::stop() {
+void SocketThread::stop() {
     if (!thread_.joinable()) return;
     post([this] { ends_ = true; });
     thread_.join();
 }
 
-void Worker::start(Turn turn) {
+void SocketThread::start(Turn turn) {
     turn_ = std::move(turn);
     thread_ = start_thread(name_, [this] { run(); });
 }
 
-void Worker::do_posted_jobs() {
+void SocketThread::do_posted_jobs() {
     for (const Job& job : jobs_.take()) job();
 }
 
-void Worker::run() {
+void SocketThread::run() {
     for (Rest rest{.has_more = true}; !ends_;) {
         alarm_.set(rest.until);
         poller_.wait(rest.has_more);
