@@ -12,7 +12,7 @@
 #include "protocol/wire/codec.hpp"
 #include "tests/fuzz/node_rules.hpp"
 #include "tests/fuzz/steering.hpp"
-#include "tests/support/disk.hpp"
+#include "tests/virtual/mesh/disk.hpp"
 
 namespace bellwether::fuzz {
 

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "tests/support/true_time.hpp"
 #include "tests/unit/protocol/instances.hpp"
 #include "tests/virtual/checker/invariants.hpp"
+#include "tests/virtual/mesh/true_time.hpp"
 
 namespace bellwether::tests {
 namespace {

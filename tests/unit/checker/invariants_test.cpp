@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "protocol/peers/quorum.hpp"
-#include "tests/support/true_time.hpp"
 #include "tests/unit/protocol/instances.hpp"
+#include "tests/virtual/mesh/true_time.hpp"
 
 namespace bellwether::tests {
 namespace {

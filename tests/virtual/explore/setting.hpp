@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "protocol/step/setup.hpp"
-#include "tests/support/true_time.hpp"
 #include "tests/virtual/checker/true_time.hpp"
 #include "tests/virtual/explore/bounds.hpp"
+#include "tests/virtual/mesh/true_time.hpp"
 
 namespace bellwether::explore {
 

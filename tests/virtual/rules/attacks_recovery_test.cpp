@@ -1,8 +1,8 @@
 // The histories that broke earlier versions of the rules, continued: restarts, lost disks, clocks and hand-overs.
 #include <gtest/gtest.h>
 
-#include "tests/support/cluster.hpp"
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -2,8 +2,8 @@
 // replayed in a mesh of real state machines, or against one of them. The invariants are checked after every step.
 #include <gtest/gtest.h>
 
-#include "tests/support/cluster.hpp"
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::tests {
 namespace {

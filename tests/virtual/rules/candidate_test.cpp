@@ -2,7 +2,7 @@
 // order of the page; its timeout and cool-down are in protocol_page_timeout_test.cpp.
 #include <gtest/gtest.h>
 
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
-#include "tests/support/leading.hpp"
-#include "tests/support/led_by_session.hpp"
+#include "tests/virtual/mesh/leading.hpp"
+#include "tests/virtual/mesh/led_by_session.hpp"
 
 namespace bellwether::tests {
 namespace {

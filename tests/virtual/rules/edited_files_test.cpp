@@ -9,7 +9,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/support/edited_mesh.hpp"
+#include "tests/virtual/mesh/edited_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

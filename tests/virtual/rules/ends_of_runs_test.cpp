@@ -7,8 +7,8 @@
 
 #include "protocol/findings/findings.hpp"
 #include "protocol/findings/readiness.hpp"
-#include "tests/support/recorders.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/recorders.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -5,8 +5,8 @@
 #include <set>
 #include <string>
 
-#include "tests/support/calling_workers.hpp"
-#include "tests/support/job_cluster.hpp"
+#include "tests/virtual/mesh/calling_workers.hpp"
+#include "tests/virtual/mesh/job_cluster.hpp"
 
 namespace bellwether::tests {
 namespace {

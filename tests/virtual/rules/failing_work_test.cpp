@@ -9,7 +9,7 @@
 #include <optional>
 
 #include "protocol/findings/readiness.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -5,8 +5,8 @@
 
 #include "protocol/findings/findings.hpp"
 #include "protocol/findings/losses.hpp"
-#include "tests/support/cluster.hpp"
-#include "tests/support/recorders.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
+#include "tests/virtual/mesh/recorders.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -2,7 +2,7 @@
 // protocol_page_heir_test.cpp, what goes wrong and what follows in protocol_page_departure_test.cpp.
 #include <gtest/gtest.h>
 
-#include "tests/support/leading.hpp"
+#include "tests/virtual/mesh/leading.hpp"
 
 namespace bellwether::tests {
 namespace {

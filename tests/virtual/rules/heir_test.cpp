@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -3,8 +3,8 @@
 
 #include <vector>
 
-#include "tests/support/cluster.hpp"
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

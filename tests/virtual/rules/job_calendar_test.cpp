@@ -9,7 +9,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/support/job_cluster.hpp"
+#include "tests/virtual/mesh/job_cluster.hpp"
 
 namespace bellwether::tests {
 namespace {

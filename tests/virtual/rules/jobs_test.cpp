@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/support/job_cluster.hpp"
+#include "tests/virtual/mesh/job_cluster.hpp"
 
 namespace bellwether::tests {
 namespace {

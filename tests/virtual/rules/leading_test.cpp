@@ -1,7 +1,7 @@
 // docs/internals/protocol.md, "The lease", and docs/internals/rules.md, "The lease" and "Leading".
 #include <gtest/gtest.h>
 
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

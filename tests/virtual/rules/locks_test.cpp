@@ -2,8 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/support/job_cluster.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/job_cluster.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -2,7 +2,7 @@
 // protocol_page_candidate_test.cpp.
 #include <gtest/gtest.h>
 
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

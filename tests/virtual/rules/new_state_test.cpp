@@ -2,7 +2,7 @@
 #include <gtest/gtest.h>
 
 #include "protocol/host/recovery.hpp"
-#include "tests/support/leading.hpp"
+#include "tests/virtual/mesh/leading.hpp"
 
 namespace bellwether::tests {
 namespace {

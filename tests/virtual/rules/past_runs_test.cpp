@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/support/calling_workers.hpp"
-#include "tests/support/job_cluster.hpp"
 #include "tests/support/job_records.hpp"
+#include "tests/virtual/mesh/calling_workers.hpp"
+#include "tests/virtual/mesh/job_cluster.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -3,8 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/support/recorders.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/recorders.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

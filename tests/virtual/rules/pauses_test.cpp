@@ -7,7 +7,7 @@
 #include "protocol/findings/findings.hpp"
 #include "protocol/findings/mesh_forecast.hpp"
 #include "protocol/findings/readiness.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

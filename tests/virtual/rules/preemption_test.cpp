@@ -5,8 +5,8 @@
 #include <map>
 #include <utility>
 
-#include "tests/support/cluster.hpp"
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -1,7 +1,7 @@
 // docs/internals/protocol.md, "Quarantine": a test a rule, in the order of the page.
 #include <gtest/gtest.h>
 
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

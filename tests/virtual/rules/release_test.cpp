@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/support/led_by_session.hpp"
+#include "tests/virtual/mesh/led_by_session.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "protocol/findings/findings.hpp"
-#include "tests/support/cluster.hpp"
-#include "tests/support/recorders.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
+#include "tests/virtual/mesh/recorders.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -4,8 +4,8 @@
 #include <gtest/gtest.h>
 
 #include "protocol/findings/findings.hpp"
-#include "tests/support/cluster.hpp"
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "protocol/findings/readiness.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -4,8 +4,8 @@
 
 #include "protocol/findings/findings.hpp"
 #include "protocol/findings/readiness.hpp"
-#include "tests/support/edited_mesh.hpp"
-#include "tests/support/recorders.hpp"
+#include "tests/virtual/mesh/edited_mesh.hpp"
+#include "tests/virtual/mesh/recorders.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -6,7 +6,7 @@
 #include <random>
 #include <set>
 
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

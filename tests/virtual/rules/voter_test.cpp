@@ -1,7 +1,7 @@
 // docs/internals/protocol.md, "The voter and its disk", and docs/internals/rules.md, "The voter" and "Durable".
 #include <gtest/gtest.h>
 
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -2,7 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/support/calling_workers.hpp"
+#include "tests/virtual/mesh/calling_workers.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -5,7 +5,7 @@
 #include "protocol/core/listing.hpp"
 #include "protocol/local/local_codec.hpp"
 #include "protocol/workers/names.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

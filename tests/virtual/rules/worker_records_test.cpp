@@ -5,8 +5,8 @@
 #include "protocol/jobs/desk.hpp"
 #include "protocol/peers/voter_steps.hpp"
 #include "protocol/wire/codec.hpp"
-#include "tests/support/calling_workers.hpp"
 #include "tests/support/job_records.hpp"
+#include "tests/virtual/mesh/calling_workers.hpp"
 
 namespace bellwether::tests {
 namespace {

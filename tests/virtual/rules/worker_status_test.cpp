@@ -8,7 +8,7 @@
 #include "protocol/findings/mesh_forecast.hpp"
 #include "protocol/local/local_codec.hpp"
 #include "protocol/local/status_codec.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

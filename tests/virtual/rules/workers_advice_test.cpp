@@ -6,7 +6,7 @@
 
 #include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/limits.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

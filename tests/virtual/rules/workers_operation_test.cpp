@@ -6,7 +6,7 @@
 
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/names.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

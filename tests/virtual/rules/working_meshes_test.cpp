@@ -1,7 +1,7 @@
 // Slips and planned changes for which a mesh that works must not stand aside. docs/internals/rules.md 14.15.
 #include <gtest/gtest.h>
 
-#include "tests/support/edited_mesh.hpp"
+#include "tests/virtual/mesh/edited_mesh.hpp"
 
 namespace bellwether::tests {
 namespace {

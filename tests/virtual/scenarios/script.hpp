@@ -25,7 +25,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::tests {
 

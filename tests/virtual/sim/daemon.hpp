@@ -14,8 +14,8 @@
 
 #include "protocol/core/core.hpp"
 #include "protocol/wire/heartbeat_series.hpp"
-#include "tests/support/record_disk.hpp"
-#include "tests/support/true_time.hpp"
+#include "tests/virtual/mesh/record_disk.hpp"
+#include "tests/virtual/mesh/true_time.hpp"
 #include "tests/virtual/sim/calendar.hpp"
 #include "tests/virtual/sim/plan.hpp"
 #include "tests/virtual/sim/random.hpp"

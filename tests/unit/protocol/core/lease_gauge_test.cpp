@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -7,8 +7,8 @@
 #include <algorithm>
 
 #include "protocol/base/wording.hpp"
-#include "tests/support/led_by_session.hpp"
-#include "tests/support/recorders.hpp"
+#include "tests/virtual/mesh/led_by_session.hpp"
+#include "tests/virtual/mesh/recorders.hpp"
 
 namespace bellwether::tests {
 namespace {

@@ -9,7 +9,7 @@
 #include <random>
 #include <set>
 
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::protocol {
 namespace {

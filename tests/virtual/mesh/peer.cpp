@@ -1,8 +1,8 @@
-#include "tests/support/peer.hpp"
+#include "tests/virtual/mesh/peer.hpp"
 
 #include <algorithm>
 
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
 

@@ -8,7 +8,7 @@
 #include <tuple>
 
 #include "protocol/step/event.hpp"
-#include "tests/support/true_time.hpp"
+#include "tests/virtual/mesh/true_time.hpp"
 
 namespace bellwether::tests {
 

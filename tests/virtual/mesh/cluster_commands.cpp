@@ -1,7 +1,7 @@
 // What a test does to a mesh, and what it waits for.
 #include <algorithm>
 
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::tests {
 

@@ -1,4 +1,4 @@
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "tests/support/story.hpp"
+#include "tests/virtual/mesh/story.hpp"
 
 #include <algorithm>
 #include <cstdio>

@@ -7,7 +7,7 @@
 #include <map>
 #include <string>
 
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::tests {
 

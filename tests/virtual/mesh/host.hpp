@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "protocol/core/core.hpp"
-#include "tests/support/disk.hpp"
-#include "tests/support/record_disk.hpp"
-#include "tests/support/true_time.hpp"
+#include "tests/virtual/mesh/disk.hpp"
+#include "tests/virtual/mesh/record_disk.hpp"
+#include "tests/virtual/mesh/true_time.hpp"
 
 namespace bellwether::tests {
 

@@ -1,4 +1,4 @@
-#include "tests/support/stage.hpp"
+#include "tests/virtual/mesh/stage.hpp"
 
 #include <gtest/gtest.h>
 

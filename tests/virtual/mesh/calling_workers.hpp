@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "protocol/findings/findings.hpp"
-#include "tests/support/worker_mesh.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
 
 namespace bellwether::tests {
 

@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::tests {
 

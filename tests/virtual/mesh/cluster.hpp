@@ -20,13 +20,13 @@
 #include <utility>
 #include <vector>
 
-#include "tests/support/host.hpp"
-#include "tests/support/network.hpp"
-#include "tests/support/printing.hpp"
-#include "tests/support/process.hpp"
-#include "tests/support/story.hpp"
 #include "tests/virtual/checker/invariants.hpp"
 #include "tests/virtual/checker/slots.hpp"
+#include "tests/virtual/mesh/host.hpp"
+#include "tests/virtual/mesh/network.hpp"
+#include "tests/virtual/mesh/printing.hpp"
+#include "tests/virtual/mesh/process.hpp"
+#include "tests/virtual/mesh/story.hpp"
 
 namespace bellwether::tests {
 

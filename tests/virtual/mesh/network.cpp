@@ -1,4 +1,4 @@
-#include "tests/support/network.hpp"
+#include "tests/virtual/mesh/network.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "protocol/messages/trace.hpp"
-#include "tests/support/true_time.hpp"
+#include "tests/virtual/mesh/true_time.hpp"
 
 namespace bellwether::tests {
 

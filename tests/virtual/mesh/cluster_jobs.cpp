@@ -1,7 +1,7 @@
 // Processes that call a scheduled job, and the records of their nodes.
 #include <utility>
 
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::tests {
 

@@ -14,9 +14,9 @@
 #include <vector>
 
 #include "protocol/core/state_machine.hpp"
-#include "tests/support/disk.hpp"
-#include "tests/support/peer.hpp"
-#include "tests/support/true_time.hpp"
+#include "tests/virtual/mesh/disk.hpp"
+#include "tests/virtual/mesh/peer.hpp"
+#include "tests/virtual/mesh/true_time.hpp"
 
 namespace bellwether::tests {
 

@@ -1,7 +1,7 @@
 // The local processes of a mesh: what they do with what their nodes tell them.
 #include <utility>
 
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::tests {
 

@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "protocol/step/action.hpp"
-#include "tests/support/true_time.hpp"
+#include "tests/virtual/mesh/true_time.hpp"
 
 namespace bellwether::tests {
 

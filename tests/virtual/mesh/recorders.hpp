@@ -17,7 +17,7 @@
 
 #include "protocol/history/recorder.hpp"
 #include "protocol/history/telling.hpp"
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::tests {
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "protocol/findings/findings.hpp"
-#include "tests/support/cluster.hpp"
+#include "tests/virtual/mesh/cluster.hpp"
 
 namespace bellwether::tests {
 

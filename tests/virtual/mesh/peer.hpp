@@ -1,4 +1,4 @@
-// A made-up node beside the real one on a stage (tests/support/stage.hpp): it says what a test makes it say.
+// A made-up node beside the real one on a stage (tests/virtual/mesh/stage.hpp): it says what a test makes it say.
 #pragma once
 
 #include <cstdint>
@@ -6,7 +6,7 @@
 
 #include "protocol/messages/messages.hpp"
 #include "protocol/step/setup.hpp"
-#include "tests/support/printing.hpp"
+#include "tests/virtual/mesh/printing.hpp"
 
 namespace bellwether::tests {
 

@@ -1,4 +1,4 @@
-#include "tests/support/edited_mesh.hpp"
+#include "tests/virtual/mesh/edited_mesh.hpp"
 
 #include <algorithm>
 #include <cctype>
