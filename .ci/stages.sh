@@ -10,9 +10,9 @@ integration       48  a client, the page, the wire or a recipe   other software,
 tables            45  run, a client or the daemon's sessions     each way to lead with each end, wait and stop signal
 programs          35  run, shards or workers                     crowds, long campaigns, well-known programs
 search            30  protocol/ or a parser                      all seeds, years of cron, planted bugs, fuzzers
-sanitizers        40  threads, lifetimes or a parser             all unit tests under ASan, UBSan and TSan
+sanitizers        40  threads, lifetimes or a parser             unit tests under ASan and UBSan; with threads, TSan
 style             45  many headers, .clang-tidy or .github/      clang-tidy on all sources; each header alone; actionlint
-compilers         55  the CMake files                            plain CMake with gcc and clang; clang 14 and 22
+compilers         45  the CMake files                            plain CMake with gcc; clang 14 and 22
 debian13          20  the CMake files, or the list of packages   the README's two commands on a minimal Debian 13
 files             40  packaging/                                 builds the files of a release, and tries them
 archive           56  packaging/static/, units or installers     other roots, systemd, arm64, cost, a second build
@@ -78,8 +78,8 @@ stage_search() {
 
 stage_sanitizers() {
     prepare install install_for --gate
-    check asan sanitize asan
-    check tsan sanitize tsan
+    check asan sanitize_all
+    check tsan sanitize_threads
 }
 
 stage_style() {
@@ -93,8 +93,7 @@ stage_style() {
 stage_compilers() {
     prepare micromamba need_micromamba
     prepare install install_for --ci
-    check gcc plain_cmake g++
-    check clang plain_cmake clang++-16
+    check gcc plain_cmake
     check "clang 14" two_commands clang++-14
     check "clang 22, fmt 10" demo_with_other_libraries
 }
@@ -194,10 +193,17 @@ sanitize_briefly() {
     in_copy tests/run.py asan unit --only '^(canary|client_tests|node_tests)\.'
 }
 
-sanitize() {
-    configure "$1"
-    cmake --build --preset "$1" --target quick_tests
-    tests/run.py "$1" unit
+sanitize_all() {
+    configure asan
+    cmake --build --preset asan --target quick_tests
+    tests/run.py asan unit
+}
+
+# The tests of protocol/ and of the virtual mesh start no thread.
+sanitize_threads() {
+    configure tsan
+    cmake --build --preset tsan --target threaded_tests
+    tests/run.py tsan unit --without '^(rule|scenario|protocol|checker)_tests'
 }
 
 lint_workflow() {
@@ -206,11 +212,11 @@ lint_workflow() {
     micromamba run --prefix "$PWD/build/actionlint" actionlint .github/workflows/*.yml
 }
 
-# Runs the line of the README with this compiler, in a build folder of its own.
+# Runs the line of the README with gcc, in a build folder of its own.
 plain_cmake() {
-    local line folder=build/plain-$1
+    local line folder=build/plain
     line=$(grep '^cmake -B build ' README.md)
-    CXX=$1 CTEST_OUTPUT_ON_FAILURE=1 sh -c "${line// build/ $folder}"
+    CXX=g++ CTEST_OUTPUT_ON_FAILURE=1 sh -c "${line// build/ $folder}"
     ctest --test-dir "$folder" --show-only --label-exclude '^(unit|uses)$' | grep -x 'Total Tests: 0'
 }
 

@@ -54,7 +54,9 @@ class Stages(harness.TestCase):
 
     def test_each_kind_of_test_and_each_linter_is_run(self):
         self.assertIn("--strict", self.given_to("tools/test.sh"))
-        self.assertLessEqual(KINDS - {"uses"} | {"asan", "tsan"}, self.given_to("tests/run.py"))
+        self.assertLessEqual(KINDS - {"uses"} | {"asan"}, self.given_to("tests/run.py"))
+        self.assertIn("called tests/run.py asan unit\n", self.calls)
+        self.assertIn("called tests/run.py tsan unit --without ^(rule|scenario|protocol|checker)_tests\n", self.calls)
         self.assertIn("called tools/lint/run.sh \n", self.calls)
         self.assertLessEqual({"--full", "--analyser"}, self.given_to("tools/lint/run.sh"))
         self.assertIn("--headers", self.given_to("tools/lint/layout.py"))
