@@ -16,7 +16,7 @@ jobs:
       image: buildpack-deps:bookworm-scm # Debian 12 with git.
       options: --init --privileged # Some tests create namespaces.
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The gate builds the last release.
       - run: git config --global --add safe.directory "$PWD" # The checkout belongs to the user of the runner.
@@ -40,10 +40,10 @@ jobs:
       options: --init --privileged
       volumes: [/var/tmp] # Tests keep overlays there, and the container's own overlay cannot hold another.
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # Some stages build all releases.
-      - uses: mamba-org/setup-micromamba@v2 # Some stages take programs from conda-forge.
+      - uses: mamba-org/setup-micromamba@v3 # Some stages take programs from conda-forge.
         with:
           init-shell: none
       - run: git config --global --add safe.directory "$PWD"
