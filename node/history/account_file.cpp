@@ -197,11 +197,8 @@ std::vector<Account> AccountFile::newest_of_each(NodeId node) {
     return read(rows);
 }
 
-std::vector<Account> AccountFile::newest(std::size_t count, const std::optional<protocol::ElectionName>& election) {
-    const std::string where = election ? "WHERE election = ? " : "";
-    Statement rows{*database_, "SELECT node, account FROM account " + where + "ORDER BY number DESC LIMIT ?"};
-    const std::string name = election ? election->str() : "";
-    if (election) rows.bind(name);
+std::vector<Account> AccountFile::newest(std::size_t count) {
+    Statement rows{*database_, "SELECT node, account FROM account ORDER BY number DESC LIMIT ?"};
     rows.bind(std::uint64_t{count});
     return read(rows);
 }

@@ -57,9 +57,7 @@ public:
     [[nodiscard]] std::vector<protocol::Account> newest_of_each(protocol::NodeId node);
     // The newest first. A full file has more than `max_accounts` until it is trimmed.
     [[nodiscard]] std::vector<protocol::Account> all() { return newest(INT64_MAX); }
-    // The ones that came last, of one election or of all.
-    [[nodiscard]] std::vector<protocol::Account> newest(std::size_t count,
-                                                        const std::optional<protocol::ElectionName>& election = {});
+    [[nodiscard]] std::vector<protocol::Account> newest(std::size_t count);  // The ones that came last.
 
     // Of each node, the accounts of the last two leaderships that ended before this term, and of its last replacement.
     [[nodiscard]] std::vector<protocol::Account> last_before(const protocol::ElectionName& election,

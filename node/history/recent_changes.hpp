@@ -1,7 +1,6 @@
 // The newest changes of leader that this node knows of, for all threads.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <memory>
 #include <mutex>
@@ -18,10 +17,7 @@ public:
     static constexpr std::size_t most = 100;
 
     // Newest first, of all elections. A change is completed when more is known of it, so ask again for old ones, too.
-    [[nodiscard]] std::vector<protocol::Change> newest(std::size_t count = most) const {
-        const auto all = shown();
-        return {all->begin(), all->begin() + static_cast<std::ptrdiff_t>(std::min(count, all->size()))};
-    }
+    [[nodiscard]] std::vector<protocol::Change> newest() const { return *shown(); }
 
     void show(std::vector<protocol::Change> changes) {
         auto next = std::make_shared<const std::vector<protocol::Change>>(std::move(changes));

@@ -18,7 +18,6 @@ inline constexpr const char* ids = R"("Ids" in docs/changes.md)";
 inline constexpr const char* modes = R"("Modes" in docs/security.md)";
 inline constexpr const char* lost_disks = R"("Most disks are lost" in docs/recovery.md)";
 inline constexpr const char* lost_majority = R"("A majority is lost for good" in docs/recovery.md)";
-inline constexpr const char* restores = R"("Restored backups and snapshots" in docs/recovery.md)";
 inline constexpr const char* unreadable_disks = R"("Unreadable disks" in docs/recovery.md)";
 inline constexpr const char* too_many_elections = R"("Too many elections" in docs/recovery.md)";
 inline constexpr const char* two_meshes = R"("Two meshes" in docs/recovery.md)";

@@ -1,6 +1,5 @@
 """A headless Chromium that a test can look at pages with. Speaks the DevTools protocol over two pipes."""
 
-import base64
 import fcntl
 import json
 import os
@@ -94,10 +93,3 @@ class Browser:
         text = {"Enter": "\r"}.get(key, "")
         self.call("Input.dispatchKeyEvent", type="keyDown", key=key, windowsVirtualKeyCode=code, text=text)
         self.call("Input.dispatchKeyEvent", type="keyUp", key=key, windowsVirtualKeyCode=code)
-
-    def shoot(self, path):
-        """The whole page, not only what fits into the window."""
-        self.run("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))")
-        shot = self.call("Page.captureScreenshot", captureBeyondViewport=True)
-        with open(path, "wb") as file:
-            file.write(base64.b64decode(shot["data"]))

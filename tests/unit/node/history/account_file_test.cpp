@@ -1,5 +1,6 @@
 #include "node/history/account_file.hpp"
 
+#include <algorithm>
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -44,7 +45,6 @@ TEST_F(AnAccountFile, RemembersTheLastAccountOfEachElection) {
     EXPECT_EQ(last[0], account_of(own_node, 2));
     EXPECT_EQ(last[1], account_of(own_node, 1, "jobs"));
     EXPECT_EQ(file.newest(10).size(), 4U);
-    EXPECT_EQ(file.newest(10, last[1].election).size(), 1U);
     EXPECT_EQ(file.newest(1).at(0).node, NodeId{2});
 }
 
@@ -128,7 +128,8 @@ void fill_with_used_names(AccountFile& file) {
 }
 
 std::size_t accounts_named(AccountFile& file, const char* election) {
-    return file.newest(100, protocol::ElectionName::parse(election)).size();
+    const auto is_named = [&](const Account& account) { return account.election.view() == election; };
+    return static_cast<std::size_t>(std::ranges::count_if(file.all(), is_named));
 }
 
 TEST_F(AnAccountFile, FirstDropsWholeNamesThatAreOutOfUseButForTheLastOnes) {

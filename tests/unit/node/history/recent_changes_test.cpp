@@ -9,10 +9,9 @@ TEST(RecentChanges, AreShownFromTheNewestOn) {
     RecentChanges changes;
     EXPECT_TRUE(changes.newest().empty());
     changes.show({{.term = {3}}, {.term = {2}}, {.term = {1}}});
-    const auto newest = changes.newest(2);
-    ASSERT_EQ(newest.size(), 2U);
+    const auto newest = changes.newest();
+    ASSERT_EQ(newest.size(), 3U);
     EXPECT_EQ(newest.front().term, protocol::Term{3});
-    EXPECT_EQ(changes.newest().size(), 3U);
 }
 
 }  // namespace
