@@ -8,11 +8,12 @@
 
 from bellwether._lead import Lead, lead
 from bellwether._leadership import Leadership
-from bellwether._node import Error, Stopped, Timeout
-from bellwether._once import Interrupted, Job, Once, once
+from bellwether._lock import Lock, lock
+from bellwether._node import Error, Interrupted, Stopped, Timeout
+from bellwether._once import Job, Once, once
 from bellwether._shards import lead_shards, lead_shards_async
 from bellwether._share import Shard
 from bellwether._watch import Announcement, leader, owner, watch
 
-__all__ = ["Announcement", "Error", "Interrupted", "Job", "Lead", "Leadership", "Once", "Shard", "Stopped",
-           "Timeout", "lead", "lead_shards", "lead_shards_async", "leader", "once", "owner", "watch"]
+__all__ = ["Announcement", "Error", "Interrupted", "Job", "Lead", "Leadership", "Lock", "Once", "Shard", "Stopped",
+           "Timeout", "lead", "lead_shards", "lead_shards_async", "leader", "lock", "once", "owner", "watch"]

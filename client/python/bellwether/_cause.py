@@ -14,20 +14,21 @@ QUIET = 60.0  # Seconds. Most causes pass sooner, as at the start of a mesh.
 class Cause:
     """Follows the lines of one stream. The daemon sends one every second, so this needs no timer."""
 
-    def __init__(self, election: str, is_job: bool, waits_since: float) -> None:
+    def __init__(self, election: str, is_job: bool, waits_since: float, is_lock: bool = False) -> None:
         self.text = ""  # Empty if the daemon names nothing that is wrong.
         self._election = election
         self._is_job = is_job
         self._waits_since = waits_since
+        self._goal = "for the lock" if is_lock else "to lead"
         self._logged = ""
 
     def hear(self, heard: Mapping[str, Any]) -> None:
         if heard["event"] == "pending":
-            self.text = heard["text"] if self._is_job or heard["reason"] != "not_leading" else ""
+            self.text = heard["text"] if self._is_job or heard["reason"] not in ("not_leading", "held") else ""
         elif heard["event"] == "granted":
             self.text = ""
         # A job is silent until it gives up, because cron mails each line.
         if self.text != self._logged and not self._is_job and _platform.now() >= self._waits_since + QUIET:
             self._logged = self.text
             log.warning("%s: %s", self._election,
-                        f"waiting to lead: {self.text}" if self.text else "the cause of the wait has ended")
+                        f"waiting {self._goal}: {self.text}" if self.text else "the cause of the wait has ended")

@@ -57,6 +57,10 @@ class Answer:
         with contextlib.suppress(OSError):
             self._socket.shutdown(socket.SHUT_RDWR)
 
+    def has_line(self) -> bool:
+        """Whether a further line has arrived together with the last one."""
+        return bool(self._lines)
+
     def line(self, timeout: float) -> bytes:
         """Raises socket.timeout, or a ConnectionError at the end. A line that has arrived is never too late."""
         while not self._lines:

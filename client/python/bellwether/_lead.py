@@ -17,12 +17,12 @@ from typing import Any, NamedTuple, Union
 
 from bellwether import _platform, _threads
 from bellwether._leadership import Leadership, log
-from bellwether._node import Error, Folder, Stopped, Timeout, find
+from bellwether._node import Error, Folder, Stopped, find
 from bellwether._outcome import CLEAN_STOP, STUCK, UNASKED, Outcome, is_orderly, outcome_of
 from bellwether._pace import Pace, limit, pace_of
 from bellwether._reports import Reports
-from bellwether._session import (LONGEST_JOIN, LONGEST_PARTING, RETRY_AFTER, Request, Session, pause_after, refusal,
-                                 request)
+from bellwether._session import LONGEST_JOIN, LONGEST_PARTING, RETRY_AFTER, Request, Session, refusal, request
+from bellwether._wait import Limited, Wait
 
 Stop = Union[threading.Event, asyncio.Event, None]
 
@@ -81,7 +81,7 @@ class Lead(Leadership):
             raise TypeError(f"stop must be a threading.Event, or with `async with` an asyncio.Event, not {stop!r}")
         self._request = asked
         self._run_dir = run_dir
-        self._timeout = limit("timeout", timeout)
+        self._wait = Wait(limit("timeout", timeout))
         self._stop = stop
         self._session: Session | None = None
         self._offer: Offer | None = None  # Guarded by `_changed`, like `_has_begun`.
@@ -148,16 +148,20 @@ class Lead(Leadership):
             return await super().ended()
 
     def _start(self, wake: Callable[[], object]) -> None:
-        if self._pid:
-            raise Error("this leadership is over: call bellwether.lead() or once() for each `with`")
-        self._check_stop()
-        self._pid, self._wake = os.getpid(), wake
+        self._claim()
+        self._wake, self._wait.since = wake, _platform.now()
         _connected.add(self)
         try:
             _threads.start(self._run)
         except _threads.NoThread:
             _connected.discard(self)
             raise
+
+    def _claim(self) -> None:
+        if self._pid:
+            raise Error("this leadership is over: call bellwether.lead() or once() for each `with`")
+        self._check_stop()
+        self._pid = os.getpid()
 
     def _check_stop(self) -> None:
         if self._stop is not None and self._stop.is_set():
@@ -275,7 +279,7 @@ class Lead(Leadership):
 
     def _run(self) -> None:
         try:
-            self._campaign(_platform.now())
+            self._campaign()
         except Exception as error:
             if not self._end_wait(error):
                 log.error("the session has failed: %s", error)
@@ -285,26 +289,26 @@ class Lead(Leadership):
             self._has_left.wait(min(left, RETRY_AFTER))  # In steps, as a wait does not count the sleep of the host.
         self._end("expired")
 
-    def _campaign(self, since: float) -> None:
+    def _campaign(self) -> None:
         """Opens one session after the other, until one has led."""
         said = ""
         while True:
             try:
-                return self._take_part(since)
+                return self._take_part()
             except OSError as error:
                 obstacle = error
             if self._has_begun or self.reason:
                 return
             if not isinstance(obstacle, socket.timeout):
-                if str(obstacle) != said:
+                if str(obstacle) != said and not isinstance(obstacle, Limited):
                     said = str(obstacle)
-                    log.warning("waiting to lead: %s", said)
+                    log.warning("waiting %s: %s", self._wait.goal, said)
                 if isinstance(obstacle, _Blocked):
                     self._await_program()
-                if self._has_left.wait(min(pause_after(obstacle), since + self._timeout - _platform.now())):
+                if self._has_left.wait(min(self._wait.pause_after(obstacle), self._wait.seconds_left())):
                     return
-            if _platform.now() >= since + self._timeout:
-                raise Timeout(f"this process did not lead within {self._timeout:g} s: {obstacle}".removesuffix(": "))
+            if self._wait.seconds_left() <= 0:
+                raise self._wait.failure(obstacle)
 
     def _await_program(self) -> None:
         """A process whose event loop is still blocked would only delay the other hosts again."""
@@ -313,14 +317,13 @@ class Lead(Leadership):
         while not self._has_looked.wait(RETRY_AFTER) and not self._has_left.is_set():
             pass
 
-    def _take_part(self, since: float) -> None:
-        give_up_at = since + self._timeout
-        session = Session(find(self._run_dir), self._request, give_up_at - _platform.now(), since)
+    def _take_part(self) -> None:
+        session = Session(find(self._run_dir), self._request, self._wait.seconds_left(), self._wait.since)
         with session.stream, contextlib.ExitStack() as at_end:
             self._session = session
             try:
                 try:
-                    offer = self._await_grant(session, give_up_at)
+                    offer = self._await_grant(session)
                     if session.reports_start:
                         reports = at_end.enter_context(contextlib.closing(Reports(session)))
                         self._on_first_sign = lambda: reports.add("/started", token=self.token)
@@ -332,14 +335,14 @@ class Lead(Leadership):
             finally:
                 self._session = None
 
-    def _await_grant(self, session: Session, give_up_at: float) -> Offer:
+    def _await_grant(self, session: Session) -> Offer:
         is_silent = False
         while True:
             self._check_wait()
-            if (is_silent or session.token) and _platform.now() >= give_up_at:  # Late deadlines may keep coming.
+            if (is_silent or session.token) and self._wait.seconds_left() <= 0:  # Late deadlines may keep coming.
                 raise socket.timeout(session.cause.text)
             try:
-                offer = self._hear_as_candidate(session, session.next_event(give_up_at - _platform.now()))
+                offer = self._hear_as_candidate(session, session.next_event(self._wait.seconds_left()))
             except socket.timeout:
                 is_silent = True
                 continue

@@ -35,6 +35,10 @@ class Stopped(Error):
     """The event `stop` was set before this process led."""
 
 
+class Interrupted(Error):
+    """The leadership ended while a job ran or a lock was held. The work may be complete, and no host repeats it."""
+
+
 def find(run_dir: Folder) -> Path:
     """Returns the socket of the one node that fits, by the same rules as the command `bellwether`.
 

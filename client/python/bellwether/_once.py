@@ -12,7 +12,7 @@ from typing import Any, SupportsFloat
 from bellwether import _threads
 from bellwether._http import UnknownParameter
 from bellwether._lead import Lead, Offer, Stop
-from bellwether._node import Error, Folder
+from bellwether._node import Error, Folder, Interrupted
 from bellwether._pace import pace_of
 from bellwether._session import Session, request
 
@@ -72,10 +72,6 @@ def _form_of(at: object) -> str:
     return "date" if isinstance(at, date) else "planned"
 
 
-class Interrupted(Error):
-    """The leadership ended while the job ran. No host repeats the job in this slot."""
-
-
 class _Taken(Exception):
     """Another call has started the job of this slot."""
 
@@ -111,13 +107,13 @@ class Job(Lead):
     def _miss_program(self) -> None:
         """The job keeps its grant until the event loop runs. It reports no start, so `stop` can still free the slot."""
 
-    def _take_part(self, since: float) -> None:
+    def _take_part(self) -> None:
         try:
-            super()._take_part(since)
+            super()._take_part()
         except UnknownParameter:
             if self._request.wishes.pop("wait_ms", None) is None:  # 0.2.0 has jobs, but not this parameter.
                 raise Error(TOO_OLD) from None
-            self._take_part(since)
+            self._take_part()
 
     def _give_back(self, session: Session, cause: Exception) -> bool:
         is_free = super()._give_back(session, cause)

@@ -25,7 +25,7 @@ LONGEST_JOIN = 1.0  # A call that gives up waits so long at most for its secret,
 RETRY_AFTER = 0.2
 RETRY_LATER = 5.0
 LONGEST_PARTING = 5.0  # A program that ends waits so long at most for a deadline, in order to say `stopped`.
-LONGEST_SHORTAGE = 5.0  # The report of a job's end waits so long at most for a free descriptor.
+LONGEST_SHORTAGE = 5.0  # The last report of a job or a lock waits so long at most for a free descriptor.
 # A daemon up to 0.4.0 does not send `final` with `lost`. These of its reasons are final.
 FINAL = {"node_stands", "observer", "forbidden", "exists", "bad_request", "clock", "overlap", "other_command"}
 
@@ -63,6 +63,8 @@ def _open(node: Path, asked: Request, timeout: float) -> Answer:
     answer = post(asked.wishes)
     if answer.is_ok or asked.wishes.keys().isdisjoint({"reports_end", "time_form", "grace_ms"}):
         return answer
+    if "lock" in asked.wishes:  # A daemon that knows locks knows all those parameters.
+        return answer
     with answer, contextlib.suppress(UnknownParameter):
         answer.message(REPORT_TIMEOUT)  # Raises any other refusal.
     wishes = dict(asked.wishes)
@@ -98,7 +100,8 @@ class Session:
         self.token = 0  # The newest: the daemon grants another one if the work is slow to stop.
         self.is_lost = False
         self._is_job = "once_per" in asked.wishes
-        self.cause = Cause(asked.election, self._is_job, waits_since)
+        self._is_lock = "lock" in asked.wishes
+        self.cause = Cause(asked.election, self._is_job, waits_since, self._is_lock)
         self._node = node
         self._path = asked.path
         self._late_since = math.inf
@@ -184,14 +187,14 @@ class Session:
         return self.report("stopped", **({"unused": 1} if self._is_job else {}))
 
     def _tell(self, what: str, **fields: object) -> bool:
-        """The result of a job would be lost for good, so that is repeated while this process lacks a descriptor."""
-        ends_job = what == "stopped" and self._is_job and self.token
+        """A job or a lock fails without its last report, so that is repeated while the process lacks descriptors."""
+        is_needed = what == "stopped" and (self._is_job or self._is_lock) and self.token
         give_up_at = _platform.now() + LONGEST_SHORTAGE
         while True:
             try:
                 return self.post(f"/{what}", **fields)
             except OSError as error:
-                if not ends_job or error.errno not in (errno.EMFILE, errno.ENFILE) or _platform.now() >= give_up_at:
+                if not is_needed or error.errno not in (errno.EMFILE, errno.ENFILE) or _platform.now() >= give_up_at:
                     return False
             time.sleep(RETRY_AFTER)
 

@@ -25,6 +25,7 @@ from typing import Any
 from urllib.parse import parse_qsl, unquote, urlsplit
 
 from bellwether import _platform
+from bellwether._fake_locks import Call, Locks
 from bellwether._refusals import refusal_of
 
 PATIENCE = 5.0  # Seconds that a test waits for the program.
@@ -37,6 +38,10 @@ class FakeNode:
     It speaks to the process that asked last to lead. Deadlines are in seconds from now. Each call of once() has a slot
     of its own, which begins with the call. For lead_shards(), name the `shard`. It works on macOS and Windows, too.
     Like a daemon, it refuses a bad name, a bad period, and a fraction in the metadata.
+
+    Calls of lock() get their turns in the order in which they have asked, one for each grant(). While one of them holds
+    its lock, the node speaks to that call, and tells the other calls for that name that the lock is held. After
+    announce("b") it tells all calls so, as if the host b held their locks.
     """
 
     _offers: Mapping[str, object] = {}  # Without `reports`, a clean stop has no status, which tests may rely on.
@@ -48,6 +53,7 @@ class FakeNode:
         self._changed = threading.Condition()
         self._candidates: list[_Request] = []
         self._watchers: list[_Request] = []
+        self._locks = Locks()
         self._news: dict[int | None, dict[str, Any]] = {}  # For each shard, and for the election.
         self._token = 1000
         self._tokens: dict[int | None, int] = {}  # The last one of each shard, and of the election.
@@ -71,22 +77,26 @@ class FakeNode:
         self._folder.cleanup()
 
     def grant(self, seconds: float | None = None, *, shard: int | None = None) -> int:
-        """Waits until a process wants to lead, and lets it. Returns the token.
+        """Waits until a process wants to lead, or until a call waits for a free lock, and lets it. Returns the token.
 
         The process reports a shard that has failed, or work that is stuck, when its deadline has passed. Without
         `seconds` that deadline is a minute away, and the process reports at once.
         """
         with self._changed:
-            self._await(lambda: bool(self._candidates), "no process wants to lead")
-            shards = self._candidates[-1].shards
-            if shard not in (range(shards) if shards else [None]):
-                raise ValueError(f"the process stands for {shards or 'no'} shards, so shard={shard} does not fit")
+            self._await(lambda: bool(self._next()), "no process wants to lead")
+            chosen = self._next()[0]
+            if shard not in (range(chosen.shards) if chosen.shards else [None]):
+                raise ValueError(f"the process stands for {chosen.shards or 'no'} shards, so shard={shard} does not "
+                                 "fit")
             self._token += 1
-            self._tokens[shard] = self._held[shard] = self._token
-            self._holder, self._is_revoked = self._candidates[-1], False
-            self._say("granted", **_named(shard), **_lease(LEASE if seconds is None else seconds),
-                      nominal=seconds is None)
-            self.announce("fake", is_leader=True, token=self._token, metadata=self.metadata, shard=shard)
+            self._tokens[shard] = self._token
+            if chosen.lock:
+                chosen.lock.token = self._token
+            else:
+                self._held[shard], self._holder, self._is_revoked = self._token, chosen, False
+            chosen.write(_line(event="granted", token=self._token, **_named(shard),
+                               **_lease(LEASE if seconds is None else seconds), nominal=seconds is None))
+            self.announce("fake", is_leader=True, token=self._token, metadata=chosen.metadata, shard=shard)
             return self._token
 
     def extend(self, seconds: float = LEASE, *, shard: int | None = None) -> None:
@@ -110,7 +120,7 @@ class FakeNode:
         with self._changed:
             self._await(lambda: bool(self._candidates), "no process wants to lead")
             self._say("lost", reason=reason, text=text)
-            self._drop(self._candidates[-1])
+            self._drop(self._listener())
 
     def skip(self) -> None:
         """Tells a call of once() that the job of its slot has started on another host."""
@@ -145,6 +155,9 @@ class FakeNode:
             for watcher in self._watchers:
                 if self._shard_of(watcher) == shard:
                     watcher.write(self._event(watcher))
+            if shard is None:
+                self._locks.is_held_elsewhere = leader is not None and not is_leader
+                self._locks.tell_waiters()
 
     def vanish(self) -> None:
         """Ends like a daemon that was killed."""
@@ -170,7 +183,17 @@ class FakeNode:
     def _say(self, event: str, **fields: object) -> None:
         with self._changed:
             if self._candidates:
-                self._candidates[-1].write(_line(**{"event": event, "token": self._token, **fields}))
+                listener = self._listener()
+                listener.write(_line(**{"event": event, "token": listener.lock_token() or self._token, **fields}))
+
+    def _listener(self) -> _Request:
+        """The call that got a lock last and still holds it, or else the process that asked last."""
+        return max(reversed(self._candidates), key=_Request.lock_token)
+
+    def _next(self) -> list[_Request]:
+        """Those that grant() could choose, the best first."""
+        return ([each for each in self._candidates if each.lock and self._locks.could_grant(each.lock)]
+                or [each for each in self._candidates[-1:] if not each.lock])
 
     def _drop(self, candidate: _Request) -> None:
         """Forgets it at once, so that the next grant() waits for a new session."""
@@ -188,8 +211,7 @@ class FakeNode:
     # What a program asks.
 
     def _refuses(self, request: _Request, query: Mapping[str, str], metadata: str) -> bool:
-        name = unquote(urlsplit(request.path).path[1:].partition("/")[2])
-        refusal = refusal_of(name, query, metadata)
+        refusal = refusal_of(request.name, query, metadata)
         if refusal:
             self._refused = f"; the node has refused a request: {refusal.text}"
             request.reply(_line(error=refusal.text, code=refusal.code), refusal.status)
@@ -202,9 +224,14 @@ class FakeNode:
         with self._changed:
             if request.server is not self._server:
                 return  # It was accepted just before vanish().
-            self.metadata = metadata
+            self.metadata = request.metadata = metadata
             self._candidates.append(request)
-            request.reply(_line(event="joined", session=1, secret=self._secret, **self._offers, **more))
+            joined = {"event": "joined", "session": 1, "secret": self._secret, **self._offers, **more}
+            if query.get("lock") == "1":  # With `unused`, a call that has given up is gone before the next grant().
+                request.lock = self._locks.add(request.name, request.write)
+                joined.update(lock=True, unused=True, secret=request.lock.secret)
+            request.reply(_line(**joined))
+            self._locks.tell_waiters()
             self._changed.notify_all()
         request.await_end('{"event": "alive"}\n')
         self._forget(request, self._candidates)
@@ -226,6 +253,8 @@ class FakeNode:
         with self._changed:
             if request in requests:
                 requests.remove(request)
+                if request.lock:
+                    self._locks.remove(request.lock)
             self._changed.notify_all()
 
     def _start(self, request: _Request, query: Mapping[str, str]) -> None:
@@ -239,6 +268,9 @@ class FakeNode:
     def _stop(self, request: _Request, query: Mapping[str, str]) -> None:
         token = int(query.get("token", 0))  # Without one, a process gives up all its shards.
         with self._changed:
+            if query.get("secret", "").startswith(Call.PREFIX):
+                self._unlock(request, query)
+                return
             shards = [shard for shard, held in self._held.items() if token in (0, held)]
             if token and not shards:
                 request.reply(_line(error="no process leads here with this token", code="no_session"), 404)
@@ -252,6 +284,19 @@ class FakeNode:
             request.reply(_line(stopped=token))
             if self._holder and (not token if self._holder.shards else not self._is_revoked or "status" in query):
                 self._drop(self._holder)
+
+    def _unlock(self, request: _Request, query: Mapping[str, str]) -> None:
+        call = next((each for each in self._candidates if each.lock and each.lock.secret == query["secret"]), None)
+        if not call:
+            request.reply(_line(error="no stream has this secret", code="no_session"), 404)
+            return
+        if token := call.lock_token():
+            self._stopped[token] = int(query["status"]) if "status" in query else None
+            if query.get("failure") == "stuck":
+                self._stuck.add(token)
+            self.announce(None, reason="session_ended")
+        self._drop(call)
+        request.reply(_line(stopped=token))
 
 
 class _Server(socketserver.ThreadingTCPServer):
@@ -274,6 +319,15 @@ class _Server(socketserver.ThreadingTCPServer):
 class _Request(BaseHTTPRequestHandler):
     server: _Server
     shards = 0
+    lock: Call | None = None
+    metadata: Mapping[str, Any] = {}
+
+    @property
+    def name(self) -> str:
+        return unquote(urlsplit(self.path).path[1:].partition("/")[2])
+
+    def lock_token(self) -> int:
+        return self.lock.token if self.lock else 0
 
     def do_GET(self) -> None:
         if self.server.node._refuses(self, {}, ""):

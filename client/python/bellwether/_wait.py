@@ -1,0 +1,83 @@
+"""When a call gives up its wait, and what it says then."""
+
+from __future__ import annotations
+
+import math
+import socket
+from collections.abc import Mapping
+from typing import Any
+
+from bellwether import _platform
+from bellwether._node import Timeout
+from bellwether._session import RETRY_AFTER, pause_after
+
+# Seconds.
+LATE_NEWS = 0.2  # A host may hear so late that another host has released a lock.
+LEAST_WAIT = 1.0  # A free lock may need an election.
+TRY_WAIT = 5.0  # The same for a try-lock.
+LONGEST_PAUSE = 2.0
+
+
+class Limited(ConnectionError):
+    """The daemon takes no further lock at the moment. Thousands of calls may wait for that reason."""
+
+
+class Wait:
+    """The wait of lead() or once(), through all its sessions."""
+
+    goal = "to lead"
+
+    def __init__(self, timeout: float) -> None:
+        self.timeout = timeout
+        self.since = 0.0
+
+    def ends_at(self) -> float:
+        return self.since + self.timeout
+
+    def seconds_left(self) -> float:
+        return self.ends_at() - _platform.now()
+
+    def pause_after(self, error: OSError) -> float:
+        return pause_after(error)
+
+    def failure(self, error: OSError) -> Timeout:
+        """`error` has ended the last session."""
+        return Timeout(f"this process did not lead within {self.timeout:g} s: {error}".removesuffix(": "))
+
+
+class LockWait(Wait):
+    """A short timeout holds only while the daemon names an obstacle, so that a call does not miss a free lock."""
+
+    goal = "for the lock"
+
+    def __init__(self, timeout: float | None) -> None:
+        if timeout is not None and not timeout >= 0:
+            raise ValueError("timeout must be a number of seconds, 0 for a try-lock, or None for no limit")
+        super().__init__(math.inf if timeout is None else timeout)
+        self._is_hindered = False
+        self._first_hindered_at = math.inf
+        self._last_obstacle = ""
+
+    def ends_at(self) -> float:
+        if self._is_hindered:
+            return max(self.since + self.timeout, self._first_hindered_at + LATE_NEWS)
+        return self.since + (max(self.timeout, LEAST_WAIT) if self.timeout else TRY_WAIT)
+
+    def hear(self, heard: Mapping[str, Any]) -> None:
+        """Takes each line that arrives before the work begins."""
+        event, reason = heard["event"], heard.get("reason")
+        if event == "pending" and reason != "not_leading" or event == "lost" and reason == "limit":
+            self._is_hindered, self._last_obstacle = True, heard["text"]
+            self._first_hindered_at = min(self._first_hindered_at, _platform.now())
+        elif event in ("joined", "pending", "granted"):
+            self._is_hindered = False
+
+    def pause_after(self, error: OSError) -> float:
+        if isinstance(error, Limited):
+            return min(max((_platform.now() - self.since) / 2, RETRY_AFTER), LONGEST_PAUSE)
+        return pause_after(error)
+
+    def failure(self, error: OSError) -> Timeout:
+        when = f"within {self.timeout:g} s" if self.timeout else "at this try"
+        cause = self._last_obstacle if isinstance(error, socket.timeout) else error
+        return Timeout(f"this call did not get the lock {when}: {cause}".removesuffix(": "))
