@@ -17,7 +17,7 @@ type cause struct {
 	logged     string
 }
 
-// text is empty if the daemon names nothing that is wrong. Any goroutine may ask.
+// text is empty if the daemon names nothing that is wrong, as for a held lock. Any goroutine may ask.
 func (c *cause) text() string {
 	if said, hasJoined := c.said.Load().(string); hasJoined {
 		return said
@@ -29,7 +29,7 @@ func (c *cause) hear(heard event, now time.Duration) {
 	switch {
 	case heard.Event == "lost":
 		return
-	case heard.Event == "pending" && (c.isJob || heard.Reason != "not_leading"):
+	case heard.Event == "pending" && (c.isJob || heard.Reason != "not_leading" && heard.Reason != "held"):
 		c.said.Store(heard.Text)
 	case heard.Event == "pending" || heard.Event == "joined" || heard.Event == "granted":
 		c.said.Store("")

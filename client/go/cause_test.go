@@ -13,7 +13,7 @@ func logOf(isJob bool) (logged string) {
 	}{
 		{0, "joined", ""}, {1, "pending", "no_majority"}, {2, "pending", "drained"}, {59, "alive", ""},
 		{60, "alive", ""}, {61, "alive", ""}, {62, "pending", "of_a_later_version"}, {63, "pending", "not_leading"},
-		{64, "pending", "drained"}, {65, "granted", ""},
+		{64, "pending", "drained"}, {65, "granted", ""}, {66, "pending", "held"},
 	}
 	c := cause{isJob: isJob}
 	for _, line := range story {

@@ -43,7 +43,8 @@ type Election struct {
 	// So does the next owner of a shard, however its work has ended.
 	Forks bool
 
-	// Timeout limits each wait for the leadership, but not the work. Zero means no limit for Lead, a minute for Once.
+	// Timeout limits each wait for the leadership, but not the work. Zero means no limit for Lead and Lock, and a
+	// minute for Once.
 	Timeout time.Duration
 
 	// StuckAfter ends a leadership, with the reason "stuck", whose work has not called MayAct for so long. The next
@@ -73,6 +74,9 @@ func (e *RefusedError) Error() string { return e.Text }
 
 // A laterError means that an attempt right now would fail in the same way, and would disturb the other hosts.
 type laterError struct{ error }
+
+// A limitError means that the daemon takes no further session for now.
+type limitError struct{ error }
 
 // An unknownParameter is the refusal of a daemon that is older than a parameter of the request.
 type unknownParameter struct{ *RefusedError }

@@ -11,7 +11,7 @@ import (
 	"bellwether/internal/platform"
 )
 
-// ErrTimeout means that the wait for the leadership took longer than Election.Timeout.
+// ErrTimeout means that the wait for the leadership or a lock took longer than Election.Timeout.
 var ErrTimeout = errors.New("this process did not lead in time")
 
 // Work is what the leader does. Its context ends when the process shall stop, at the latest shortly before its
@@ -40,6 +40,18 @@ func (e Election) serveTerm(ctx context.Context, work Work) (again bool, err err
 	}
 	defer s.close()
 	reason, err := s.hold(ctx, e, grant, work)
+	s.giveBack(ctx, reason, err)
+	if reason == "" && err == nil {
+		return false, ctx.Err()
+	}
+	if reason != "" && err != nil && !errors.Is(err, context.Canceled) {
+		e.logf("the work failed after its leadership had ended (%s): %v", reason, err)
+	}
+	return reason != "", err
+}
+
+// giveBack frees the token after the work has returned, and says how the work has ended.
+func (s *session) giveBack(ctx context.Context, reason string, err error) (isAccepted bool) {
 	outcome := url.Values{}
 	switch {
 	case reason != "": // Work that had to stop has not failed.
@@ -49,16 +61,7 @@ func (e Election) serveTerm(ctx context.Context, work Work) (again bool, err err
 	case isStopped(ctx) && s.takesReports.Load():
 		outcome = cleanStop()
 	}
-	if !s.isStuck {
-		s.report("stopped", s.token, outcome)
-	}
-	if reason == "" && err == nil {
-		return false, ctx.Err()
-	}
-	if reason != "" && err != nil && !errors.Is(err, context.Canceled) {
-		e.logf("the work failed after its leadership had ended (%s): %v", reason, err)
-	}
-	return reason != "", err
+	return !s.isStuck && s.report("stopped", s.token, outcome)
 }
 
 // campaign opens one session after the other, until one leads.
@@ -81,10 +84,10 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 		if err != nil {
 			return err
 		}
-		s, grant, err = e.takePart(waiting, socket, query, metadata, since)
+		s, grant, err = e.takePart(waiting, socket, query, metadata, since, nil)
 		if errors.Is(err, errNoJobs) && query.Has("wait_ms") { // 0.2.0 has jobs, but not this parameter.
 			query.Del("wait_ms")
-			s, grant, err = e.takePart(waiting, socket, query, metadata, since)
+			s, grant, err = e.takePart(waiting, socket, query, metadata, since, nil)
 		}
 		return err
 	})
@@ -101,12 +104,12 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 }
 
 // takePart opens one session, and waits until it leads. Otherwise it gives back what it may have been granted. If ctx
-// ends, the error has the cause of the wait, or no text.
+// ends, the error has the cause of the wait, or no text. hear gets each line of the wait, and may be nil.
 func (e Election) takePart(
-	ctx context.Context, socket string, query url.Values, body []byte, waitsSince time.Duration,
+	ctx context.Context, socket string, query url.Values, body []byte, waitsSince time.Duration, hear func(event),
 ) (*session, event, error) {
 	s := e.open(socket, query, body, waitsSince)
-	grant, err := s.awaitGrant(ctx)
+	grant, err := s.awaitGrant(ctx, hear)
 	if err == nil {
 		return s, grant, nil
 	}

@@ -13,7 +13,7 @@ type Leadership struct {
 	// Token is the fencing token. Send it with each write to a resource that can reject older tokens.
 	Token uint64
 
-	// Slot is when the slot of Once began. It is zero under Lead.
+	// Slot is when the slot of Once began. It is zero under Lead and Lock.
 	Slot time.Time
 
 	// Under LeadShards, this is the leadership of Shard, from 0, of so many Shards. Otherwise both are zero.
@@ -48,6 +48,11 @@ func (l *Leadership) MayAct() bool {
 	if l.onFirstSign != nil && !l.hasAsked.Swap(true) {
 		go l.onFirstSign()
 	}
+	return l.lasts()
+}
+
+// lasts is MayAct without the sign of life.
+func (l *Leadership) lasts() bool {
 	if l.TimeLeft() == 0 {
 		l.end("expired")
 	}

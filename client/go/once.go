@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// ErrInterrupted means that the leadership ended while the job of Once ran. No host repeats it in this slot.
+// ErrInterrupted means that the leadership ended while the job of Once or the work of Lock ran. No host repeats the job
+// in this slot.
 var ErrInterrupted = errors.New("the leadership ended while the job ran")
 
 const (

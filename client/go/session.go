@@ -29,6 +29,7 @@ var final = map[string]bool{
 var (
 	errNoJobs   = &RefusedError{"bad_request", "this daemon is too old for this call of a job: upgrade bellwetherd"}
 	errNoShards = &RefusedError{"bad_request", "this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later"}
+	errNoLocks  = &RefusedError{"bad_request", "this daemon is too old for a lock: upgrade bellwetherd"}
 	errLate     = laterError{errors.New("each deadline has passed when it arrives, so this process gives up the " +
 		"lead: its clock is ahead of the daemon's (run both on one kernel and in one time namespace), or this host is " +
 		"too slow for the lease")}
@@ -38,7 +39,7 @@ var (
 type event struct {
 	Event, Secret, Reason, Code, Text string
 	Nominal                           bool // From a fake node: no test is to wait for the deadline.
-	Reports, Unused                   bool
+	Reports, Unused, Lock             bool
 	Final                             *bool
 	Token                             uint64
 	Slot                              int64
@@ -65,6 +66,8 @@ func (e event) refusal() error {
 		isFinal = *e.Final
 	}
 	switch {
+	case !isFinal && e.Reason == "limit":
+		return limitError{errors.New(e.Text)}
 	case !isFinal:
 		return errors.New(e.Text)
 	case e.Code != "":
@@ -107,6 +110,7 @@ func (e Election) open(socket string, query url.Values, metadata []byte, waitsSi
 	s := &session{socket: socket, path: e.path("/lead/"), close: cancel, events: make(chan event)}
 	s.secret.Store("")
 	wishes, wantsSlot, wantsShards := query.Encode(), query.Has("once_per"), query.Has("shards")
+	wantsLock := query.Has("lock")
 	s.cause = cause{isJob: wantsSlot, waitsSince: waitsSince, logf: e.logf}
 	s.joining, s.endJoining = context.WithTimeout(ctx, longestJoin)
 	go func() {
@@ -118,10 +122,12 @@ func (e Election) open(socket string, query url.Values, metadata []byte, waitsSi
 			s.err = errNoJobs
 		case isTooOld && wantsShards:
 			s.err = errNoShards
+		case isTooOld && wantsLock:
+			s.err = errNoLocks
 		case err != nil:
 			s.err = err
-		default:
-			s.err = s.read(ctx, json.NewDecoder(body), wantsSlot) // The connection lasts until close, for the reports.
+		default: // The connection lasts until close, for the reports.
+			s.err = s.read(ctx, json.NewDecoder(body), wantsSlot, wantsLock)
 		}
 	}()
 	return s
@@ -135,6 +141,9 @@ func (e Election) join(ctx context.Context, socket, wishes string, metadata []by
 		return body, err
 	}
 	query, _ := url.ParseQuery(wishes)
+	if query.Has("lock") { // A daemon that knows locks also knows all other parameters.
+		return nil, err
+	}
 	if query.Has("reports_end") || query.Has("time_form") {
 		query.Del("reports_end")
 		query.Del("reports_start")
@@ -151,7 +160,7 @@ func (e Election) join(ctx context.Context, socket, wishes string, metadata []by
 	return ask(ctx, socket, http.MethodPost, e.path("/lead/")+"?"+query.Encode(), metadata)
 }
 
-func (s *session) read(ctx context.Context, lines *json.Decoder, wantsSlot bool) error {
+func (s *session) read(ctx context.Context, lines *json.Decoder, wantsSlot, wantsLock bool) error {
 	var lateSince time.Duration
 	for {
 		var heard event
@@ -163,6 +172,8 @@ func (s *session) read(ctx context.Context, lines *json.Decoder, wantsSlot bool)
 		switch {
 		case heard.Event == "joined" && wantsSlot && heard.Slot == 0:
 			return errNoJobs
+		case heard.Event == "joined" && wantsLock && !heard.Lock:
+			return errNoLocks
 		case heard.Event == "joined":
 			s.secret.Store(heard.Secret)
 			s.takesReports.Store(heard.Reports && !wantsSlot)
@@ -188,7 +199,7 @@ func (s *session) read(ctx context.Context, lines *json.Decoder, wantsSlot bool)
 }
 
 // awaitGrant returns the first deadline that leaves time to work, unless ctx has ended.
-func (s *session) awaitGrant(ctx context.Context) (event, error) {
+func (s *session) awaitGrant(ctx context.Context, hear func(event)) (event, error) {
 	for {
 		select {
 		case <-ctx.Done():
@@ -196,6 +207,9 @@ func (s *session) awaitGrant(ctx context.Context) (event, error) {
 		case heard, isOpen := <-s.events:
 			if !isOpen {
 				return event{}, s.err
+			}
+			if hear != nil {
+				hear(heard)
 			}
 			if heard.Slot != 0 { // When it has joined, and with a grant if the daemon has chosen the slot.
 				s.slot = heard.Slot

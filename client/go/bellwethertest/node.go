@@ -35,6 +35,7 @@ type T interface {
 
 // A Node knows one election, whatever the program calls it, and speaks to the process that asked last to lead. Each
 // call of Once has a slot of its own. Call its methods from the goroutine of the test, which they may fail.
+// Calls of Lock with one name get the lock in the order in which they have asked, each at its own Grant.
 // Like a daemon, it refuses a bad name, a bad period, and a fraction in the metadata.
 type Node struct {
 	RunDir string
@@ -53,6 +54,7 @@ type Node struct {
 	news       map[int]bellwether.Announcement // For each shard, and for noShard.
 	grants     map[uint64]*grant
 	lastToken  uint64
+	lockCalls  int
 	refused    string // For a test that waits in vain, while its program has swallowed the error.
 }
 
@@ -81,7 +83,8 @@ func NewNode(t T) *Node {
 	return n
 }
 
-// Grant waits until a process calls Lead or Once, and lets it lead. It returns the token.
+// Grant waits until a process calls Lead, Once or Lock, and lets it lead. It returns the token. For a lock, Grant also
+// waits until the last holder has let go.
 func (n *Node) Grant() uint64 {
 	n.t.Helper()
 	return n.GrantShard(noShard)
@@ -90,7 +93,7 @@ func (n *Node) Grant() uint64 {
 // GrantShard waits until a process calls LeadShards, and gives it that shard. It returns the token.
 func (n *Node) GrantShard(shard int) uint64 {
 	n.t.Helper()
-	holder := n.candidate()
+	holder := n.awaitStream("no process wants to lead, or its lock is not free", func() *stream { return n.next(shard) })
 	if shard >= holder.shards || shard < 0 && holder.shards > 0 {
 		n.t.Fatalf("bellwethertest: the process stands for %d shards: use Grant for none, and GrantShard from 0 on",
 			holder.shards)
@@ -99,6 +102,9 @@ func (n *Node) GrantShard(shard int) uint64 {
 	defer n.mutex.Unlock()
 	n.lastToken++
 	n.grants[n.lastToken] = &grant{holder: holder, shard: shard, status: NoStatus}
+	if holder.isLock() {
+		holder.lockToken = n.lastToken
+	}
 	n.sayLease("granted", n.lastToken, fields{"shard": shard, "nominal": n.Lease == firstLease})
 	n.announce(shard, bellwether.Announcement{
 		Leader: "fake", IsLeader: true, Token: n.lastToken, Reason: "elected", Metadata: holder.metadata})
@@ -120,7 +126,8 @@ func (n *Node) Revoke(token uint64, reason string) {
 	})
 }
 
-// Lose ends the session of the process, which must stop at once. docs/sessions.md lists the reasons.
+// Lose ends the session of the process, which must stop at once. docs/sessions.md lists the reasons. Among the calls
+// of a lock, Lose takes the holder.
 func (n *Node) Lose(reason, text string) {
 	n.t.Helper()
 	candidate := n.candidate()
@@ -166,7 +173,7 @@ func (n *Node) WasStuck(token uint64) (yes bool) {
 	return yes
 }
 
-// Announce tells all that ask which node leads.
+// Announce tells all that ask which node leads. While another node leads, calls of Lock hear that their lock is held.
 func (n *Node) Announce(news bellwether.Announcement) { n.AnnounceShard(noShard, news) }
 
 // AnnounceShard tells all that ask which node owns that shard.
@@ -192,17 +199,42 @@ func (n *Node) with(token uint64, use func(*grant)) {
 	use(n.grants[token])
 }
 
-func (n *Node) candidate() (last *stream) {
+func (n *Node) candidate() *stream {
 	n.t.Helper()
-	n.await("no process wants to lead", func() bool {
+	return n.awaitStream("no process wants to lead", func() *stream {
+		if len(n.candidates) == 0 {
+			return nil
+		}
+		last := n.candidates[len(n.candidates)-1]
+		if last.isLock() {
+			return n.firstFor(last)
+		}
+		return last
+	})
+}
+
+// next returns the stream that gets the next grant, or nil.
+func (n *Node) next(shard int) *stream {
+	if s := n.nextForLock(); s != nil && shard == noShard {
+		return s
+	}
+	for i := len(n.candidates) - 1; i >= 0; i-- {
+		if s := n.candidates[i]; !s.isLock() {
+			return s
+		}
+	}
+	return nil
+}
+
+func (n *Node) awaitStream(complaint string, choose func() *stream) (chosen *stream) {
+	n.t.Helper()
+	n.await(complaint, func() bool {
 		n.mutex.Lock()
 		defer n.mutex.Unlock()
-		if len(n.candidates) > 0 {
-			last = n.candidates[len(n.candidates)-1]
-		}
-		return last != nil
+		chosen = choose()
+		return chosen != nil
 	})
-	return last
+	return chosen
 }
 
 func (n *Node) await(complaint string, condition func() bool) {

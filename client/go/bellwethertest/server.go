@@ -19,6 +19,8 @@ import (
 	"bellwether/internal/platform"
 )
 
+const alive = `{"event":"alive"}` + "\n"
+
 type fields map[string]any
 
 // A stream is an answer that stays open. The mutex of the node guards it.
@@ -28,6 +30,10 @@ type stream struct {
 	shards   int
 	metadata map[string]any
 	ended    chan struct{}
+
+	lockSecret string // Only a call of Lock has these three.
+	lockToken  uint64 // Zero while the call waits.
+	knowsHeld  bool
 }
 
 func (s *stream) hasEnded() bool {
@@ -140,14 +146,19 @@ func (n *Node) begin(s *stream, request *http.Request, refused *refusal) (signOf
 		s.write(jsonOf(n.news[n.shardOf(s)]) + "\n")
 	case query.Has("secret") && (strings.HasSuffix(s.path, "/leaving") || strings.HasSuffix(s.path, "/ready")):
 		s.say(fields{}) // Only the test grants shards.
+	case query.Has("secret") && query.Has("unused") && !query.Has("token"):
+		n.giveUpLock(query)
 	case query.Has("secret"):
 		n.hear(s, query)
+	case query.Get("lock") == "1":
+		n.joinLock(s)
+		return alive
 	default:
 		s.shards, _ = strconv.Atoi(query.Get("shards"))
 		slot, _ := strconv.ParseInt(query.Get("time"), 10, 64)
 		n.candidates = append(n.candidates, s)
 		s.say(fields{"event": "joined", "secret": "fake", "slot": slot, "shards": s.shards})
-		return jsonOf(fields{"event": "alive"}) + "\n"
+		return alive
 	}
 	return ""
 }
@@ -157,6 +168,9 @@ func (n *Node) hear(s *stream, query url.Values) {
 	token, status := query.Get("token"), query.Get("status")
 	isKnown := token == ""
 	for each, g := range n.grants {
+		if token == "" && g.holder.isLock() {
+			continue
+		}
 		if token == "" {
 			n.drop(g.holder) // Its session ends, also if it has given back each shard before.
 		}
@@ -172,7 +186,7 @@ func (n *Node) hear(s *stream, query url.Values) {
 			g.status, _ = strconv.Atoi(status)
 		}
 		g.wasStuck = query.Get("failure") == "stuck"
-		n.announce(g.shard, bellwether.Announcement{Reason: "session_ended"})
+		n.announceNoLeader(g.shard)
 		if g.shard == noShard {
 			n.drop(g.holder) // At once, so that the next Grant waits for a new session.
 		}
@@ -188,6 +202,7 @@ func (n *Node) drop(s *stream) {
 		close(s.ended)
 	}
 	n.candidates, n.watchers = without(n.candidates, s), without(n.watchers, s)
+	n.tellWaiters()
 }
 
 func without(streams []*stream, gone *stream) (rest []*stream) {
@@ -206,6 +221,11 @@ func (n *Node) announce(shard int, news bellwether.Announcement) {
 			n.tell(watcher)
 		}
 	}
+	n.tellWaiters()
+}
+
+func (n *Node) announceNoLeader(shard int) {
+	n.announce(shard, bellwether.Announcement{Reason: "session_ended"})
 }
 
 func (n *Node) tell(watcher *stream) {
