@@ -189,6 +189,12 @@ class DefaultOfAJob(_Java):
         call.until_says("ran true")
 
 
+class WaitForALock(_Java):
+    def test_its_end_and_its_pauses_follow_the_lines_of_the_daemon(self):
+        java.javac("-cp", self.classes, "-d", self.classes, DRIVERS / "LockWaitTest.java")
+        run(*java.JAVA, "-cp", self.classes, "bellwether.LockWaitTest")
+
+
 class Troubles(_Java):
     def test_the_loop_of_the_readme_leads_again_after_an_exception_and_an_error(self):
         loop, = manual.blocks("client/java/README.md", "java", "After an exception")

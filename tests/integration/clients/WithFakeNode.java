@@ -8,6 +8,7 @@ import bellwether.testing.FakeNode;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -16,12 +17,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.logging.Logger;
 
 public class WithFakeNode {
@@ -181,6 +186,115 @@ public class WithFakeNode {
             sleep(job);
         })).code(), "cancelled");
         expect(Thread.interrupted(), true);
+    }
+
+    void testCallsOfALockRunOneAfterTheOtherInTheirOwnThreads() throws InterruptedException, ExecutionException {
+        ExecutorService threads = Executors.newFixedThreadPool(16);
+        AtomicInteger inside = new AtomicInteger();
+        List<Future<Long>> calls = new ArrayList<>();
+        for (int i = 0; i < 32; i++) {
+            calls.add(threads.submit(() -> {
+                Thread caller = Thread.currentThread();
+                return orders.lock(lock -> {
+                    expect(List.of(inside.incrementAndGet(), Thread.currentThread()), List.of(1, caller));
+                    Thread.sleep(5);
+                    inside.decrementAndGet();
+                    return lock.token();
+                });
+            }));
+        }
+        List<Long> tokens = new ArrayList<>();
+        for (int i = 0; i < 32; i++) tokens.add(node.grant());
+        for (Future<Long> call : calls) expect(tokens.remove(call.get()), true);
+        threads.shutdown();
+    }
+
+    void testALockPassesTheExceptionOfItsWorkOnAndIsFreeOnlyIfThatLeavesNothingRunning() {
+        node.setLease(Duration.ofSeconds(5)); // So short that `lead` would wait for the deadline.
+        for (boolean releases : List.of(true, false)) {
+            CompletableFuture<Long> token = CompletableFuture.supplyAsync(node::grant);
+            IllegalStateException failure = new IllegalStateException("no data");
+            expect(thrown(IllegalStateException.class, () -> orders.releaseOnError(releases).lock(lock -> {
+                throw failure;
+            })), failure);
+            expect(node.hasStopped(token.join()), releases);
+        }
+    }
+
+    void testWorkThatLosesItsLockIsToldAndFailsThoughItReturns() {
+        Map<String, LongConsumer> ends = Map.of("shutdown", token -> node.revoke(token, "shutdown"),
+                "silent", token -> node.lose("silent", "nothing was heard"), "expired", token -> {
+                    node.setLease(Duration.ofMillis(1));
+                    node.extend(token);
+                });
+        ends.forEach((reason, end) -> {
+            node.setLease(Duration.ofHours(1));
+            CompletableFuture.runAsync(node::grant);
+            BellwetherException error = thrown(BellwetherException.class, () -> orders.lock(lock -> {
+                CompletableFuture.runAsync(() -> end.accept(lock.token()));
+                return lock.ended().toCompletableFuture().join();
+            }));
+            expect(error.code() + ": " + error.getMessage(),
+                    "interrupted: the lock was lost while the work ran: " + reason);
+            expect(Thread.interrupted(), false);
+        });
+    }
+
+    void testALockIsInterruptedIfItsDaemonHasDied() {
+        CompletableFuture.runAsync(node::grant);
+        expect(thrown(BellwetherException.class, () -> orders.tryLock(lock -> node.vanish())).code(), "interrupted");
+    }
+
+    void testAGrantThatHasRunOutIsNoRunOfALock() {
+        CompletableFuture<Long> call = CompletableFuture.supplyAsync(() -> orders.lock(Leadership::token));
+        node.setLease(Duration.ZERO);
+        node.revoke(node.grant(), "shutdown");
+        node.setLease(Duration.ofHours(1));
+        expect(node.grant(), call.join());
+    }
+
+    void testANestedCallWaitsForItselfAndItsTimeoutLeavesTheOuterLockAlone() {
+        BlockingQueue<String> log = new LinkedBlockingQueue<>();
+        onLog(log::add);
+        CompletableFuture.runAsync(node::grant);
+        expect(orders.lock(lock -> orders.tryLock(this::sleep)), false);
+        expect(log.peek(), null);
+    }
+
+    void testALockThatAnotherNodeHoldsTimesOut() {
+        node.announce("b", Map.of());
+        BellwetherException error = thrown(BellwetherException.class,
+                () -> orders.timeout(Duration.ofMillis(300)).lock(Leadership::token));
+        expect(error.code() + ": " + error.getMessage(),
+                "timeout: this call did not get the lock within 0.3 s: another call holds the lock \"orders\"");
+        thrown(IllegalArgumentException.class, () -> orders.priority(7).lock(Leadership::token));
+    }
+
+    void testALockTriesAgainAfterALimitAndLogsNothing() {
+        BlockingQueue<String> log = new LinkedBlockingQueue<>();
+        onLog(log::add);
+        CompletableFuture.runAsync(() -> node.lose("limit", "too many new names"));
+        expect(thrown(BellwetherException.class, () -> orders.tryLock(this::sleep)).getMessage(),
+                "this call did not get the lock within 0 s: too many new names");
+        CompletableFuture<Long> call = CompletableFuture.supplyAsync(() -> orders.lock(Leadership::token));
+        node.lose("limit", "too many new names");
+        expect(node.grant(), call.join());
+        expect(log.peek(), null);
+    }
+
+    void testALeaderThatIsStoppedWhileItWaitsForALockHasNotFailed() throws InterruptedException {
+        BlockingQueue<String> log = new LinkedBlockingQueue<>();
+        onLog(log::add);
+        try (FakeNode other = new FakeNode()) {
+            Call call = orders.lead(lead -> {
+                leads.add(lead);
+                Election.named("stock").runDir(other.runDir()).lock(Leadership::token);
+            });
+            node.grant();
+            leads.take();
+            call.close();
+        }
+        expect(log.peek(), null);
     }
 
     void testWorkThatFailsAfterItsDeadlineDoesNotEndTheCall() {

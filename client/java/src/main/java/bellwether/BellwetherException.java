@@ -19,9 +19,10 @@ public final class BellwetherException extends RuntimeException {
     /**
      * Says what has happened, for programs.
      *
-     * @return {@code timeout}; {@code interrupted} if the leadership ended while a job ran; {@code cancelled} if the
-     *     thread was interrupted or the JVM ends; {@code failed} if the work has thrown the checked exception that is
-     *     the cause; {@code no_daemon}; or the word with which the daemon has refused, such as {@code overlap}
+     * @return {@code timeout}; {@code interrupted} if the leadership ended while a job or the work of a lock ran;
+     *     {@code cancelled} if the thread was interrupted or the JVM ends; {@code failed} if the work has thrown the
+     *     checked exception that is the cause; {@code no_daemon}; or the word with which the daemon has refused, such
+     *     as {@code overlap}
      */
     public String code() {
         return code;

@@ -5,6 +5,7 @@ import java.lang.System.Logger.Level;
 import java.util.Collection;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /** A routine that leads. It opens one session after the other, and watches the deadlines of its terms. */
 abstract class Candidacy extends Routine {
@@ -121,6 +122,11 @@ abstract class Candidacy extends Routine {
 
     /** Serves the session and the terms until the condition holds. Deadlines stay valid if the daemon dies. */
     final Moment until(Predicate<Moment> condition) {
+        return until(condition, now -> LONGEST_WAIT);
+    }
+
+    /** The same, but it also ends when no nanoseconds are left. */
+    final Moment until(Predicate<Moment> condition, ToLongFunction<Moment> timeLeft) {
         while (true) {
             throwIfAborted();
             if (Thread.interrupted()) isLeaving = true; // The flag would end each wait at once.
@@ -131,7 +137,9 @@ abstract class Candidacy extends Routine {
                 wait = Math.min(wait, term.look(now));
             }
             step(now);
-            if (condition.test(now)) return now;
+            long left = timeLeft.applyAsLong(now);
+            if (condition.test(now) || left <= 0) return now;
+            wait = Math.min(wait, left);
             if (session == null || breach != null) {
                 LockSupport.parkNanos(wait);
             } else {
@@ -157,7 +165,7 @@ abstract class Candidacy extends Routine {
         if (breach instanceof BellwetherException refusal) throw refusal;
         long start = System.nanoTime();
         long pause = Math.min(limit, pauseAfter((IOException) breach));
-        until(now -> isLeaving || now.monotonic() - start >= pause);
+        until(now -> isLeaving, now -> pause - (now.monotonic() - start));
     }
 
     final boolean hasBreach(String code) {

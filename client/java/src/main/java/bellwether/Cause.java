@@ -1,10 +1,12 @@
 package bellwether;
 
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Why a process does not lead yet. It follows the lines of one stream, which has one every second. */
 final class Cause {
     private static final long QUIET = 60_000_000_000L; // Nanoseconds. Most causes pass sooner, as at a mesh's start.
+    private static final Set<String> ORDINARY = Set.of("not_leading", "held");
 
     private final boolean isJob;
     private final long waitsSince;
@@ -25,7 +27,7 @@ final class Cause {
 
     void hear(Line line, long now) {
         String event = line.text("event");
-        boolean namesCause = isJob || !line.text("reason").equals("not_leading");
+        boolean namesCause = isJob || !ORDINARY.contains(line.text("reason"));
         if (event.equals("pending")) text = namesCause ? line.text("text") : "";
         if (event.equals("joined") || event.equals("granted")) text = "";
         // A job is silent until it gives up, because cron mails each line.

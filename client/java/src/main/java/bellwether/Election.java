@@ -95,7 +95,7 @@ public final class Election {
      * Limits each wait for the leadership, but not the work. It does not apply to shards, as a host may rightly own
      * none.
      *
-     * @param timeout by default, {@code lead} waits for ever, and {@code once} a minute
+     * @param timeout by default, {@code lead} and {@code lock} wait for ever, and {@code once} a minute
      * @return an election with this setting
      */
     public Election timeout(Duration timeout) {
@@ -139,8 +139,8 @@ public final class Election {
     /**
      * Says how long the work may go on before its interrupt at a planned end: a hand-over, a stop of the daemon,
      * SIGTERM or {@link Call#close()}. The next leader waits for it. Meanwhile {@link Leadership#mayAct()} is false for
-     * {@code lead} and shards, which finish their step, and true for the job of {@code once}. A lost lease allows no
-     * grace. The call fails with {@code bad_request} if the daemon cannot wait so long.
+     * {@code lead}, locks and shards, which finish their step, and true for the job of {@code once}. A lost lease
+     * allows no grace. The call fails with {@code bad_request} if the daemon cannot wait so long.
      *
      * @param grace up to 1 h, or more than 1 s below a {@code handover_timeout} that the file sets. By default,
      *     {@code once} has 25 s, or as much of that as the daemon gives; other work has none
@@ -257,6 +257,35 @@ public final class Election {
      */
     public void makeUpAgain(Duration per, ZonedDateTime planned, Work job) {
         new Job(options, nanosOf("per", per), planned, Job.Kind.MAKE_UP_AGAIN, blocking(job)).runHere();
+    }
+
+    /**
+     * Waits for the lock of this name, and runs the work once, in this thread. No other call holds the lock meanwhile,
+     * on any host. The lock is not re-entrant, and takes no {@link #priority}. {@link #timeout} limits only the wait,
+     * and a free lock gets at least a second. An unchecked exception of the work is passed on.
+     *
+     * @param <T> the type of the result
+     * @param work what the holder does
+     * @return the result of the work
+     * @throws BellwetherException with the code {@code timeout}; or with {@code interrupted} if the lock was lost or
+     *     the daemon has stopped before the lock was given back. The work may be complete even then
+     */
+    public <T> T lock(LockedWork<T> work) {
+        long timeout = options.timeout == 0 ? Options.FOR_EVER : options.timeout;
+        return new Lock<>(options, timeout, Objects.requireNonNull(work, "work")).runHere();
+    }
+
+    /**
+     * The same as {@link #lock}, with a timeout of zero. It gives up 0.2 s after the daemon has named an obstacle, and
+     * otherwise after 5 s.
+     *
+     * @param work what the holder does
+     * @return true if the work has run; false if another call holds the lock
+     * @throws BellwetherException as {@link #lock} does. The code is {@code timeout} if anything else keeps the lock
+     *     away, such as a drain or a missing daemon
+     */
+    public boolean tryLock(Work work) {
+        return new Lock<>(options, 0, blocking(work)::start).tryHere();
     }
 
     /**

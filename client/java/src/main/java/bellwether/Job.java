@@ -57,15 +57,10 @@ final class Job extends Single {
         return hasRun;
     }
 
-    // An interrupt while the job still leads is the caller's own.
-    private boolean isCancelled() {
-        return term != null && term.hasEndedByItself() && term.failure() instanceof InterruptedException;
-    }
-
     @Override
     void run() {
         try {
-            if (!campaign(timeout, work, this::giveToCaller)) {
+            if (!campaign(new Wait(timeout), work, this::giveToCaller)) {
                 throw new BellwetherException("cancelled", "the call has ended before the job could begin");
             }
             finish();

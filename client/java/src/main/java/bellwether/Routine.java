@@ -104,7 +104,7 @@ abstract class Routine {
     }
 
     /** Logs why an attempt has failed, if that is new. Returns the nanoseconds to wait before the next. */
-    final long pauseAfter(IOException obstacle) {
+    long pauseAfter(IOException obstacle) {
         if (!isLeaving && !logged.equals(obstacle.getMessage())) {
             logged = obstacle.getMessage();
             log(Level.WARNING, "waiting: " + logged, null);

@@ -32,6 +32,11 @@ abstract class Single extends Candidacy {
     /** The session is over, and no work has begun. `mayHold` says that the daemon may not know that. */
     void noteFutileSession(boolean mayHold) { }
 
+    /** How many nanoseconds it is worth waiting for the last deadline of work that has ended, to say `stopped`. */
+    long longestParting() {
+        return LONGEST_PARTING;
+    }
+
     @Override
     final Collection<Term> terms() {
         Term present = term;
@@ -44,17 +49,16 @@ abstract class Single extends Candidacy {
     }
 
     /** Opens one session after the other until one leads, and begins the work. Returns false if the call ends first. */
-    final boolean campaign(long timeout, AsyncWork work, Executor executor) {
-        long start = System.nanoTime();
+    final boolean campaign(Wait wait, AsyncWork work, Executor executor) {
         term = null;
         while (!isLeaving) {
             token = 0;
             isLost = false;
             deadline = null;
-            open(query(), start);
-            boolean leads = awaitTime(start, timeout);
+            open(query(), wait.start);
+            boolean leads = awaitTime(wait);
             if (leads) prepare(); // That may outlast the deadline.
-            if (leads && awaitTime(start, Options.FOR_EVER)) {
+            if (leads && awaitTime(new Wait(Options.FOR_EVER))) {
                 term = new Term(this, new Term.Grant(token, 0, 0, slot, isNominal), deadline);
                 term.start(work, executor);
                 return true;
@@ -65,12 +69,8 @@ abstract class Single extends Candidacy {
             if (token == 0 && asksForLess()) continue;
             noteFutileSession(mayHold);
             String obstacle = breach == null ? cause.text() : breach.getMessage();
-            if (breach != null) pause(timeout - (System.nanoTime() - start));
-            if (!isLeaving && System.nanoTime() - start >= timeout) {
-                throw new BellwetherException("timeout",
-                        "this process did not lead within " + Options.text(timeout)
-                                + (obstacle.isEmpty() ? "" : ": " + obstacle));
-            }
+            if (breach != null) pause(wait.left(System.nanoTime()));
+            if (!isLeaving && wait.left(System.nanoTime()) <= 0) throw wait.failure(obstacle);
         }
         return false;
     }
@@ -86,9 +86,9 @@ abstract class Single extends Candidacy {
     }
 
     // Waits for a deadline that leaves time to work.
-    private boolean awaitTime(long start, long timeout) {
+    private boolean awaitTime(Wait wait) {
         if (breach == null) read(0);
-        Moment end = until(now -> hasTime(now) || breach != null || isLeaving || now.monotonic() - start >= timeout);
+        Moment end = until(now -> hasTime(now) || breach != null || isLeaving, now -> wait.left(now.monotonic()));
         return hasTime(end) && breach == null && !isLeaving;
     }
 
@@ -102,7 +102,7 @@ abstract class Single extends Candidacy {
      */
     final boolean awaitEnd() {
         Moment end = until(now -> term.isOver(now, false)
-                || !term.runs() && (isLeaving || !term.isStuck()) && term.untilHarmless(now) > LONGEST_PARTING);
+                || !term.runs() && (isLeaving || !term.isStuck()) && term.untilHarmless(now) > longestParting());
         return term.isOver(end, false);
     }
 
@@ -133,6 +133,12 @@ abstract class Single extends Candidacy {
                 return false;
             }
         }
+    }
+
+    /** An interrupt while the work still leads is the caller's own. */
+    final boolean isCancelled() {
+        Term last = term;
+        return last != null && last.hasEndedByItself() && last.failure() instanceof InterruptedException;
     }
 
     final void throwFailure() {

@@ -50,6 +50,10 @@ final class Exchange {
         while (true) next();
     }
 
+    boolean isLock() {
+        return "1".equals(query.get("lock"));
+    }
+
     long number(String parameter) {
         return Long.parseLong(query.getOrDefault(parameter, "0"));
     }

@@ -11,15 +11,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * A fake node to test programs that lead or follow. It has no mesh, does what the test tells it to do, and works on
  * macOS and Windows, too. It knows one election, whatever the program calls it, and speaks to the process that asked
- * last to lead. Each call of {@code once} has a slot of its own. Any thread may call it. A method that waits in vain
- * throws an AssertionError. Like a daemon, it refuses a bad name, a bad period, and a fraction in the metadata.
+ * last to lead. Each call of {@code once} has a slot of its own. Calls of {@code lock} with one name get the lock in
+ * the order in which they have asked, each at its own {@link #grant()}. Any thread may call it. A method that waits in
+ * vain throws an AssertionError. Like a daemon, it refuses a bad name, a bad period, and a fraction in the metadata.
  */
 public final class FakeNode implements AutoCloseable {
     private static final int NO_SHARD = -1;
@@ -37,6 +40,7 @@ public final class FakeNode implements AutoCloseable {
     private final List<Exchange> watchers = new ArrayList<>();
     private final Map<Integer, Map<String, Object>> news = new HashMap<>(); // For each shard, and for NO_SHARD.
     private final Map<Long, Grant> grants = new HashMap<>();
+    private final Locks locks = new Locks();
     private long lastToken = 1000;
     private Duration lease;
     private Duration patience = Duration.ofSeconds(5);
@@ -79,7 +83,8 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /**
-     * Waits until a process calls {@code lead} or {@code once}, and lets it lead.
+     * Waits until a process calls {@code lead}, {@code once} or {@code lock}, and lets it lead. For a lock, it also
+     * waits until the last holder has let go.
      *
      * @return the token
      */
@@ -95,7 +100,8 @@ public final class FakeNode implements AutoCloseable {
      */
     public synchronized long grantShard(int shard) {
         Grant grant = new Grant();
-        grant.holder = candidate();
+        await(() -> next(shard).isPresent(), "no process wants to lead, or its lock is not free");
+        grant.holder = next(shard).orElseThrow();
         grant.shard = shard;
         long shards = grant.holder.number("shards");
         if (shard >= shards || shard < 0 && shards > 0) {
@@ -103,6 +109,7 @@ public final class FakeNode implements AutoCloseable {
                     "the process stands for " + shards + " shards: use grant() for none, and grantShard() from 0 on");
         }
         grants.put(++lastToken, grant);
+        locks.noteGrant(grant.holder);
         sayLease("granted", lastToken);
         publish(shard, "fake", lastToken, "elected", grant.holder.metadata());
         return lastToken;
@@ -129,7 +136,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /**
-     * Ends the session of the process, which must stop at once.
+     * Ends the session of the process, which must stop at once. Among the calls of a lock, it takes the holder.
      *
      * @param reason one of docs/sessions.md, such as {@code silent}
      * @param text the sentence for people
@@ -185,7 +192,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     /**
-     * Tells all that ask that another node leads.
+     * Tells all that ask that another node leads. Calls of {@code lock} then hear that their lock is held.
      *
      * @param leader its name, or null for none
      * @param metadata what it publishes
@@ -248,7 +255,14 @@ public final class FakeNode implements AutoCloseable {
 
     private Exchange candidate() {
         await(() -> !candidates.isEmpty(), "no process wants to lead");
-        return candidates.get(candidates.size() - 1);
+        Exchange last = candidates.get(candidates.size() - 1);
+        return last.isLock() ? locks.first(last.path).orElseThrow() : last;
+    }
+
+    // The stream that gets the next grant.
+    private Optional<Exchange> next(int shard) {
+        return locks.next().filter(lock -> shard == NO_SHARD)
+                .or(() -> candidates.stream().filter(each -> !each.isLock()).reduce((earlier, later) -> later));
     }
 
     private void await(BooleanSupplier condition, String complaint) {
@@ -280,6 +294,7 @@ public final class FakeNode implements AutoCloseable {
                 "reason", reason, "metadata", Json.read(Json.write(metadata))));
         fields.put("leader", leader);
         news.put(shard, fields);
+        if (shard == NO_SHARD) locks.setHeldElsewhere(leader != null && !grants.containsKey(token));
         watchers.stream().filter(watcher -> shardOf(watcher) == shard).forEach(this::tell);
     }
 
@@ -297,6 +312,8 @@ public final class FakeNode implements AutoCloseable {
         candidates.remove(stream);
         watchers.remove(stream);
         stream.hangUp();
+        locks.remove(stream);
+        notifyAll(); // A lock may be free now.
     }
 
     private synchronized void showLife(Server of) {
@@ -342,6 +359,9 @@ public final class FakeNode implements AutoCloseable {
         if (request.path.startsWith("/events/")) {
             watchers.add(request);
             tell(request);
+        } else if (request.isLock()) {
+            candidates.add(request);
+            locks.join(request);
         } else if (request.method.equals("POST")) {
             candidates.add(request);
             request.say(Map.of("event", "joined", "secret", "fake", "slot", request.number("time")));
@@ -355,7 +375,10 @@ public final class FakeNode implements AutoCloseable {
     // `leaving` and `ready` change nothing, because only the test grants shards. Without a token, `stopped` is for all.
     private void hear(Exchange report) {
         long token = report.number("token");
-        List<Grant> held = grants.entrySet().stream().filter(each -> token == 0 || each.getKey() == token)
+        Optional<Exchange> lock = locks.withSecret(report.query.get("secret"));
+        Predicate<Grant> isOfCaller = grant -> lock.map(own -> own == grant.holder).orElse(!grant.holder.isLock());
+        List<Grant> held = grants.entrySet().stream()
+                .filter(each -> token == 0 ? isOfCaller.test(each.getValue()) : each.getKey() == token)
                 .map(Map.Entry::getValue).filter(grant -> grant.stop == null).toList();
         boolean isKnown = token == 0 || !held.isEmpty();
         report.begin(isKnown ? 200 : 404);
@@ -368,6 +391,8 @@ public final class FakeNode implements AutoCloseable {
             if (grant.shard == NO_SHARD) drop(grant.holder);
         }
         // Its session ends, also if it has given back each shard before.
-        if (token == 0 && report.path.endsWith("/stopped")) grants.values().forEach(grant -> drop(grant.holder));
+        if (token != 0 || !report.path.endsWith("/stopped")) return;
+        grants.values().stream().filter(isOfCaller).forEach(grant -> drop(grant.holder));
+        lock.ifPresent(this::drop);
     }
 }

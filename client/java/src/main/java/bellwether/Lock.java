@@ -1,0 +1,153 @@
+package bellwether;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** One call of a lock: it leads as a service does, but its work runs once, and in the caller's thread. */
+final class Lock<T> extends Reporting {
+    /** The daemon takes no further lock for now. */
+    private static final class Limit extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Limit(IOException refusal) {
+            super(refusal.getMessage());
+        }
+    }
+
+    private static final String TOO_OLD = "this daemon is too old for a lock: upgrade bellwetherd";
+
+    private final LockedWork<T> work;
+    private final LockWait wait;
+    private final Semaphore callersTurn = new Semaphore(0);
+    private final AtomicReference<Runnable> forCaller = new AtomicReference<>();
+    private volatile boolean hasBegun;
+    private volatile boolean isOver;
+    private volatile InterruptedException interrupt; // As a cause, it tells a `lead` around it that nothing failed.
+    private T result;
+
+    Lock(Options options, long timeout, LockedWork<T> work) {
+        super(options);
+        if (options.priority != null) {
+            throw new IllegalArgumentException("all calls of a lock are equal: leave priority out");
+        }
+        this.work = work;
+        wait = new LockWait(timeout);
+    }
+
+    /** The work runs in the caller's thread, with its transaction and its thread-local values. */
+    T runHere() {
+        Call call = new Call(this);
+        try {
+            while (!hasBegun && !isOver) { // A grant may end before this thread has taken it up.
+                callersTurn.acquire();
+                Runnable turn = forCaller.getAndSet(null);
+                if (turn != null) turn.run();
+            }
+        } catch (InterruptedException e) {
+            interrupt = e;
+            leave();
+            Thread.currentThread().interrupt();
+        } catch (Error e) {
+            abort(e);
+        }
+        if (isCancelled()) Thread.currentThread().interrupt(); // The exception has cleared the flag.
+        call.join();
+        return result;
+    }
+
+    /** Returns false if another call holds the lock. */
+    boolean tryHere() {
+        try {
+            runHere();
+            return true;
+        } catch (BellwetherException e) {
+            if (hasBegun || !e.code().equals("timeout") || !wait.isHeld()) throw e;
+            return false;
+        }
+    }
+
+    @Override
+    void run() {
+        try {
+            boolean isAccepted = false;
+            while (!hasBegun) {
+                if (!campaign(wait, this::begin, this::giveToCaller)) {
+                    throw new BellwetherException("cancelled", "the call has ended before it got the lock", interrupt);
+                }
+                isAccepted = serveTerm();
+            }
+            if (isCancelled()) throw new BellwetherException("cancelled", "the work was interrupted", term.failure());
+            throwFailure();
+            if (!term.hasEndedByItself() || !isAccepted) {
+                throw new BellwetherException("interrupted", "the lock was lost while the work ran: "
+                        + (term.hasEndedByItself() ? "the daemon has not accepted its release"
+                                : term.reason().orElse("")));
+            }
+        } finally {
+            isOver = true;
+            callersTurn.release();
+        }
+    }
+
+    private void giveToCaller(Runnable turn) {
+        forCaller.set(turn);
+        callersTurn.release();
+    }
+
+    private CompletionStage<?> begin(Leadership lock) throws Exception {
+        if (lock.reason().isEmpty() && !lock.timeLeft().isZero()) { // A stall may have outlasted the grant.
+            hasBegun = true;
+            result = work.run(lock);
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    // The caller gets the exception of its work at once. The daemon then keeps the lock until the last deadline.
+    @Override
+    long longestParting() {
+        return term.hasEndedByItself() ? 0 : LONGEST_PARTING;
+    }
+
+    @Override
+    boolean isAwaited() {
+        return true;
+    }
+
+    @Override
+    String query() {
+        return "&lock=1";
+    }
+
+    // A daemon that knows locks also knows all other parameters.
+    @Override
+    boolean asksForLess() {
+        return false;
+    }
+
+    @Override
+    void hear(Line line) throws IOException {
+        if (line.text("event").equals("joined") && !line.is("lock")) {
+            throw new BellwetherException("bad_request", TOO_OLD);
+        }
+        wait.hear(line, System.nanoTime());
+        try {
+            super.hear(line);
+        } catch (IOException e) {
+            throw LockWait.isLimit(line) ? new Limit(e) : e;
+        }
+    }
+
+    @Override
+    void noteFutileSession(boolean mayHold) {
+        if (hasBreach("unknown_parameter")) throw new BellwetherException("bad_request", TOO_OLD);
+        if (breach != null && !(breach instanceof Limit)) wait.clear(); // No daemon names the obstacle any more.
+    }
+
+    @Override
+    long pauseAfter(IOException obstacle) {
+        return obstacle instanceof Limit ? wait.pauseAfterLimit(System.nanoTime()) : super.pauseAfter(obstacle);
+    }
+}
