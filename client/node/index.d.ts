@@ -80,6 +80,14 @@ export interface OnceOptions extends LeadOptions {
   again?: boolean;
 }
 
+export interface LockOptions extends Omit<LeadOptions, 'priority'> {
+  /**
+   * Limits the wait for the lock, in milliseconds; by default there is no limit. A free lock gets at least 1 s. With 0
+   * the call is a try-lock: it gives up 0.2 s after the daemon has named an obstacle, and otherwise after 5 s.
+   */
+  timeout?: number;
+}
+
 /** What the node of this host knows about the leader. Use it to find the leader, never to act as it. */
 export interface Announcement {
   /** Null if there is no leader, or none is known. */
@@ -105,6 +113,17 @@ export class BellwetherError extends Error {
  * leads, or with a BellwetherError. Failures of work that had lost the leadership are logged.
  */
 export function lead(election: string, work: (lead: Leadership) => unknown, options?: LeadOptions): Promise<void>;
+
+/**
+ * Waits for the lock, calls `work` once, and gives its value or its error. No other call for this name, on any host or
+ * in this process, runs meanwhile. The lock is not re-entrant, so a nested call for the same name waits for itself.
+ * `work` must settle only when all that it began has stopped.
+ *
+ * If the work has not begun, the call rejects with the code 'timeout', or with the reason of `options.signal`. If the
+ * lock is lost or that signal aborts during the work, the code is 'interrupted', although the work may be complete.
+ */
+export function lock<T>(name: string, work: (lock: Leadership) => T | PromiseLike<T>,
+                        options?: LockOptions): Promise<T>;
 
 /**
  * Calls `job` unless another call, on any host, has started it in the present slot of the length `per`, such as '5m'.

@@ -5,6 +5,10 @@ import { Announcement } from './index';
  * macOS and Windows, too. It knows one election, whatever the program calls it, and speaks to the process that asked
  * last to lead. Each call of once() has a slot of its own. Times are in milliseconds. Like a daemon, it refuses a bad
  * name, a bad period, and a fraction in the metadata.
+ *
+ * Calls of lock() get their turns in the order in which they have asked, one for each grant(). While one of them holds
+ * its lock, the node speaks to that call, and tells the other calls for that name that the lock is held. After
+ * announce({ leader: 'b' }) it tells all calls so, as if the host b held their locks.
  */
 export class FakeNode {
   /** `patience` is how long the test waits for the program: 5 s by default. */
@@ -15,9 +19,9 @@ export class FakeNode {
   readonly runDir: string;
 
   /**
-   * Waits until a process wants to lead, and lets it. leadShards() needs `shard`. The process reports a shard that has
-   * failed, or work that is stuck, when its deadline has passed. Without `lease` that deadline is a minute away, and
-   * the process reports at once.
+   * Waits until a process wants to lead, or until a call waits for a free lock, and lets it. leadShards() needs
+   * `shard`. The process reports a shard that has failed, or work that is stuck, when its deadline has passed. Without
+   * `lease` that deadline is a minute away, and the process reports at once.
    */
   grant(options?: { shard?: number; lease?: number }): Promise<number>;
   /** Moves the deadline of a token to `lease` from now. */

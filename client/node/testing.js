@@ -7,6 +7,7 @@ const http = require('node:http');
 const os = require('node:os');
 const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
+const { lastHolder, nextWaiter, tellWaiters } = require('./lib/fake-locks');
 const { IS_LINUX, PORT_FILE, monotonicNs, uptimeNs } = require('./lib/platform');
 const { refusalOf } = require('./lib/refusals');
 
@@ -37,17 +38,22 @@ class FakeNode {
     this.news = new Map(); // For each shard, and for `undefined`, the election.
     this.grants = new Map();
     this.lastToken = 1000;
+    this.lockCalls = 0;
     this.refused = ''; // For a test that waits in vain, while its program has swallowed the error.
     this.announce({ leader: null, reason: 'unknown' });
   }
 
   async grant({ shard, lease } = {}) {
-    const holder = await this.candidate();
+    let holder;
+    do { // Another grant() may have chosen the same call meanwhile.
+      holder = await this.until(() => this.next(), 'no process wants to lead');
+    } while (holder !== this.next());
     if (holder.shards ? !(shard >= 0 && shard < holder.shards) : shard !== undefined) {
       throw new RangeError(`the process stands for ${holder.shards || 'no'} shards, so shard: ${shard} does not fit`);
     }
     const token = ++this.lastToken;
     this.grants.set(token, { holder, shard });
+    if (holder.lock !== undefined) holder.token = token;
     this.say(token, { event: 'granted', ...leaseOf(lease), nominal: lease === undefined });
     this.announce({ leader: 'fake', isLeader: true, token, metadata: holder.metadata }, { shard });
     return token;
@@ -91,6 +97,7 @@ class FakeNode {
   announce({ leader, isLeader = false, token = 0, reason = 'elected', metadata = {} }, { shard } = {}) {
     this.news.set(shard, { leader, is_leader: isLeader, token, reason, metadata });
     for (const watcher of this.watchers) if (this.shardOf(watcher) === shard) this.tell(watcher);
+    this.tellWaiters();
   }
 
   async vanish() {
@@ -135,7 +142,18 @@ class FakeNode {
   }
 
   candidate() {
-    return this.until(() => [...this.candidates].pop(), 'no process wants to lead');
+    return this.until(() => lastHolder([...this.candidates]) || [...this.candidates].pop(), 'no process wants to lead');
+  }
+
+  // The one that grant() chooses.
+  next() {
+    const streams = [...this.candidates];
+    return nextWaiter(streams) || streams.slice(-1).find((each) => each.lock === undefined);
+  }
+
+  tellWaiters() {
+    const { leader, is_leader: isLeader } = this.news.get(undefined);
+    tellWaiters([...this.candidates], leader !== null && !isLeader);
   }
 
   async until(condition, complaint) {
@@ -150,6 +168,7 @@ class FakeNode {
     this.candidates.delete(stream);
     this.watchers.delete(stream);
     stream.end();
+    this.tellWaiters();
   }
 
   // A name such as `orders-3` means a shard only if the test has spoken of that shard.
@@ -189,13 +208,24 @@ class FakeNode {
         response.end(lineOf(this.news.get(this.shardOf(stream))));
       } else if (!('secret' in query)) {
         keepOpen(this.candidates, lineOf({ event: 'alive' }));
-        stream.write(lineOf({ event: 'joined', secret: 'fake', slot: query.time && Number(query.time) }));
+        this.welcome(stream, query);
       } else if (/\/(leaving|ready)$/.test(stream.path) || this.hear(stream.path, query)) {
         response.end(lineOf({}));
       } else {
         response.writeHead(404).end(lineOf({ error: 'no process leads here with this token', code: 'no_session' }));
       }
     });
+  }
+
+  welcome(stream, query) {
+    if (query.lock !== '1') {
+      stream.write(lineOf({ event: 'joined', secret: 'fake', slot: query.time && Number(query.time) }));
+      return;
+    }
+    // With `unused`, a call that has given up is gone before the next grant().
+    Object.assign(stream, { lock: stream.path.slice('/lead/'.length), secret: `lock-${++this.lockCalls}` });
+    stream.write(lineOf({ event: 'joined', secret: stream.secret, lock: true, unused: true }));
+    this.tellWaiters();
   }
 
   refuses(request, query, body, response) {
@@ -208,7 +238,13 @@ class FakeNode {
   }
 
   // Takes `started` and `stopped`. Without a token, a process gives up all its shards.
-  hear(target, { token, status, failure }) {
+  hear(target, { token, status, failure, secret }) {
+    if (secret.startsWith('lock-')) {
+      const call = [...this.candidates].find((each) => each.secret === secret);
+      if (call && call.token) return this.hear(target, { token: call.token, status, failure, secret: 'fake' });
+      if (call) this.drop(call);
+      return Boolean(call);
+    }
     const held = (token ? [this.grants.get(Number(token))] : [...this.grants.values()])
       .filter((grant) => grant && !grant.hasStopped);
     for (const grant of held) {

@@ -14,12 +14,21 @@ function pathOf(route, election) {
   return route + encodeURIComponent(election);
 }
 
+// Many calls may share the signal of a program, and Node.js warns of a leak at its eleventh listener.
+const listenersOf = new WeakMap();
+const callListeners = ({ target }) => listenersOf.get(target).forEach((listener) => listener());
+
 // Calls `listener` when the signal aborts, or now if it has. Returns a function that stops listening.
 function onAbort(signal, listener) {
-  if (!signal) return () => {};
-  if (signal.aborted) listener();
-  signal.addEventListener('abort', listener);
-  return () => signal.removeEventListener('abort', listener);
+  if (signal && signal.aborted) listener();
+  if (!signal || signal.aborted) return () => {};
+  const listeners = listenersOf.get(signal) || new Set();
+  listenersOf.set(signal, listeners.add(listener));
+  signal.addEventListener('abort', callListeners); // It adds the same function only once.
+  return () => {
+    listeners.delete(listener);
+    if (!listeners.size) signal.removeEventListener('abort', callListeners);
+  };
 }
 
 function refusalOf(status, { error, code }) {
@@ -70,7 +79,7 @@ function pauser(election, options, signal) {
   let logged = '';
   return async (error) => {
     if (signal.aborted) return;
-    if (error.message !== logged) warn(election, options, `waiting: ${error.message}`);
+    if (error.message !== logged && !error.isOrdinary) warn(election, options, `waiting: ${error.message}`);
     logged = error.message;
     await sleep(error.pause || RETRY_AFTER, null, { signal }).catch(() => {});
   };

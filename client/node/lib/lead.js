@@ -4,23 +4,23 @@
 const { BellwetherError } = require('./error');
 const { find } = require('./find');
 const { onAbort, pauser, warn } = require('./http');
-const { LONGEST_TIMER, check, promisesOf, wishesOf } = require('./options');
+const { check, promisesOf, wishesOf } = require('./options');
 const { CLEAN_STOP, FAILED, isStopped, mayGoOn } = require('./outcome');
 const { Session, requestOf } = require('./session');
+const { Wait } = require('./wait');
 
 // Opens one session after the other, and returns the first that leads; or null after `options.signal`.
-async function campaign(election, options, wishes) {
-  const { priority, runDir, signal, timeout = Infinity } = options;
-  if (!(timeout > 0)) throw new RangeError('timeout must be a positive number of milliseconds');
+async function campaign(election, options, wishes, wait = new Wait(options.timeout)) {
+  const { priority, runDir, signal } = options;
   const query = new URLSearchParams({ ...wishes, ...wishesOf(options) });
   if (priority !== undefined) query.set('priority', priority);
-  const request = requestOf(election, query, options);
+  const request = { ...requestOf(election, query, options), onLine: (line) => wait.hear(line) };
 
   const waiting = new AbortController();
   const pause = pauser(election, options, waiting.signal);
   const forget = onAbort(signal, () => waiting.abort());
-  const timer = timeout <= LONGEST_TIMER ? setTimeout(() => waiting.abort(), timeout) : undefined;
-  let obstacle = '';
+  wait.watch(() => waiting.abort());
+  let complaint;
   try {
     while (!waiting.signal.aborted) {
       try {
@@ -29,22 +29,31 @@ async function campaign(election, options, wishes) {
         return session;
       } catch (error) {
         if (error instanceof BellwetherError) throw error;
-        obstacle = error.message;
-        await pause(error);
+        complaint = wait.complaint(error.message, waiting.signal.aborted);
+        await pause(wait.judge(error));
       }
     }
   } finally {
-    clearTimeout(timer);
+    wait.watch(undefined);
     forget();
   }
   if (signal && signal.aborted) return null;
-  throw new BellwetherError('timeout', `this process did not lead within ${timeout} ms${obstacle && `: ${obstacle}`}`);
+  throw new BellwetherError('timeout', complaint);
 }
 
 // Work that had to stop has not failed.
 function outcomeOf({ ended, failed }, session, { signal }) {
   if (!ended) return failed ? FAILED : undefined;
   return ended.code === 'cancelled' && isStopped(signal) && session.reportsEnd ? CLEAN_STOP : undefined;
+}
+
+// Reports the result of Session.hold(), and ends the session. Returns whether the daemon has accepted a `stopped`.
+async function release(session, result, options) {
+  const outcome = outcomeOf(result, session, options);
+  const isAccepted = !result.isStuck &&
+    await (mayGoOn(result, options) ? session.reportEnd(outcome) : session.report('stopped', outcome));
+  session.close();
+  return Boolean(isAccepted);
 }
 
 async function lead(election, work, options = {}) {
@@ -55,14 +64,12 @@ async function lead(election, work, options = {}) {
     const session = await campaign(election, options, promisesOf(options));
     if (!session) return;
     const result = await session.hold(work, options, complain);
-    const { ended, failed, error, isStuck } = result;
-    const outcome = outcomeOf(result, session, options);
-    if (!isStuck) await (mayGoOn(result, options) ? session.reportEnd(outcome) : session.report('stopped', outcome));
-    session.close();
+    await release(session, result, options);
+    const { ended, failed, error } = result;
     if (failed && !ended) throw error;
     if (failed) complain(`the work failed after its leadership had ended (${ended.code}): ${error}`);
     if (!ended) return;
   }
 }
 
-module.exports = { campaign, lead };
+module.exports = { campaign, lead, release };

@@ -116,6 +116,11 @@ class Lease {
     this.askedAt = monotonicNs();
     if (this.onFirstSign) this.onFirstSign();
     this.onFirstSign = undefined;
+    return this.checkClock();
+  }
+
+  // Returns whether the leadership lasts.
+  checkClock() {
     if (this.timeLeft() === 0) this.end('expired');
     return !this.ending.signal.aborted;
   }

@@ -10,6 +10,7 @@ const OF_WORK = [...OF_ALL, 'metadata', 'forks', 'grace', 'stuckAfter', 'exitWhe
 const OF_SINGLE = [...OF_WORK, 'priority', 'timeout'];
 const KNOWN = {
   lead: [...OF_SINGLE, 'releaseOnError'], leadShards: [...OF_WORK, 'releaseOnError'],
+  lock: [...OF_WORK, 'timeout', 'releaseOnError'],
   once: [...OF_SINGLE, 'at', 'timeZone', 'makeUp', 'again'],
   leader: OF_ALL, owner: [...OF_ALL, 'wait'], watch: OF_ALL,
 };
@@ -48,7 +49,7 @@ function checkPace({ grace = 0, stuckAfter, exitWhenStuck, releaseOnError, forks
 // The parameters that a service, a job and a set of shards have in common.
 const wishesOf = ({ forks, grace }) => ({ forks: forks ? 1 : 0, ...(grace && { grace_ms: Math.ceil(grace) }) });
 
-// Those with which a service or a set says what it reports of each run.
+// Those with which a service, a lock or a set says what it reports of each run.
 const promisesOf = ({ stuckAfter }) => ({ reports_end: 1, ...(Number.isFinite(stuckAfter) && { reports_start: 1 }) });
 
 module.exports = { LONGEST_TIMER, check, promisesOf, wishesOf };

@@ -14,15 +14,17 @@ const FINAL = new Set(['node_stands', 'observer', 'forbidden', 'exists', 'bad_re
   'other_command']);
 const NO_JOBS = 'this daemon is too old for this call of a job: upgrade bellwetherd';
 const NO_SHARDS = 'this daemon is too old for shards: upgrade bellwetherd to 0.3.0 or later';
+const NO_LOCKS = 'this daemon is too old for a lock: upgrade bellwetherd';
 const NO_GRACE = 'this daemon is too old for a grace: upgrade bellwetherd';
 const LATE = 'each deadline has passed when it arrives, so this process gives up the lead: its clock is ahead of the ' +
   'daemon\'s (run both on one kernel and in one time namespace), or this host is too slow for the lease';
-const LONGEST_SHORTAGE_NS = 5e9; // The report of a job's end waits so long at most for a free descriptor.
+const REVOKED = 'the leadership was revoked before the work could begin';
+const LONGEST_SHORTAGE_NS = 5e9; // The last report of a job or a lock waits so long at most for a free descriptor.
 const LONGEST_JOIN = 1000; // A call that gives up waits so many ms at most for the secret that its last report needs.
 
 const lacksDescriptor = ({ cause = {} }) => cause.code === 'EMFILE' || cause.code === 'ENFILE';
 const refusalOf = ({ reason, code = reason, text, final = FINAL.has(reason) }) =>
-  (final ? new BellwetherError(code, text) : new Error(text));
+  (final ? new BellwetherError(code, text) : Object.assign(new Error(text), { reason }));
 const tooOld = (text) => Object.assign(new BellwetherError('bad_request', text), { isOfOldDaemon: true });
 
 // One request serves all sessions of one wait.
@@ -52,6 +54,7 @@ async function* linesOf(address, request, signal) {
   try {
     yield* post(query);
   } catch (error) {
+    if (query.has('lock')) throw error; // A daemon that knows locks knows all the parameters below.
     // A daemon up to 0.6.0 takes no such reports. One up to 0.5.0 counts days at the offset of the call.
     if (error.isOfOldDaemon && (query.has('reports_end') || query.has('time_form'))) {
       yield* linesOf(address, { ...request, query: without('reports_end', 'reports_start', 'time_form') }, signal);
@@ -65,15 +68,16 @@ async function* linesOf(address, request, signal) {
 
 class Session {
   constructor(address, request) {
-    const { election, path, query, since, complain } = request;
-    Object.assign(this, { address, election, path, query });
+    const { election, path, query, since, complain, onLine = () => {} } = request;
+    Object.assign(this, { address, election, path, query, onLine });
     this.wantsSlot = query.has('once_per');
     this.wantsShards = query.has('shards');
+    this.wantsLock = query.has('lock');
     this.closing = new AbortController();
     this.lines = linesOf(address, request, this.closing.signal);
     this.joined = {};
     this.token = 0; // The newest: the daemon grants another one if the work is slow to stop.
-    this.cause = new Cause(this.wantsSlot, since, complain);
+    this.cause = new Cause(this.wantsSlot, since, complain, this.wantsLock);
     this.isLost = false;
     this.lateSince = Infinity;
     this.answer = new Promise((resolve) => { // It resolves when the secret is known, or is not worth waiting for.
@@ -99,12 +103,13 @@ class Session {
   async nextEvent() {
     const { value } = await this.lines.next().catch((error) => {
       this.noteAnswer();
-      const isTooOld = error.isOfOldDaemon && (this.wantsSlot || this.wantsShards);
-      throw isTooOld ? tooOld(this.wantsSlot ? NO_JOBS : NO_SHARDS) : error;
+      const lack = (this.wantsSlot && NO_JOBS) || (this.wantsShards && NO_SHARDS) || (this.wantsLock && NO_LOCKS);
+      throw error.isOfOldDaemon && lack ? tooOld(lack) : error;
     });
     this.noteAnswer();
     const heard = JSON.parse(value);
     this.cause.hear(heard, monotonicNs());
+    this.onLine(heard);
     if (heard.event === 'joined') this.joined = heard;
     if (heard.slot) this.slot = heard.slot; // Also with a grant, if the daemon has chosen it.
     if (heard.event === 'granted') this.token = heard.token;
@@ -136,10 +141,16 @@ class Session {
         forget = onAbort(signal, () => this.answer.then(reject)); // The stream must stay open for the last report.
         this.readUntilGrant().then(resolve, reject);
       });
+      if (this.wantsLock) { // Its work runs only once, so a revoke that has arrived must come first.
+        this.lease = new Lease(grant);
+        this.follow();
+      }
       await nextTurn(); // The handler of a signal that came together with the grant runs first.
       signal.throwIfAborted();
-      this.lease = new Lease(grant);
+      if (!this.wantsLock) this.lease = new Lease(grant);
+      else if (!this.lease.checkClock()) throw new Error(REVOKED);
     } catch (error) {
+      if (this.lease) this.lease.drop('left');
       const isFree = await this.decline(this.reportsEnd && isStopped(signalOfProgram));
       this.close();
       if (this.wantsSlot && !isFree) {
@@ -156,7 +167,8 @@ class Session {
     for (;;) {
       const heard = await this.nextEvent();
       if (heard.event === 'joined' && this.wantsSlot && !heard.slot) throw tooOld(NO_JOBS);
-      if (heard.event === 'revoke') throw new Error('the leadership was revoked before the work could begin');
+      if (heard.event === 'joined' && this.wantsLock && !heard.lock) throw tooOld(NO_LOCKS);
+      if (heard.event === 'revoke') throw new Error(REVOKED);
       if (heard.event === 'lost') throw refusalOf(heard);
       if (['granted', 'extended'].includes(heard.event) && timeLeftOf(heard) > 0) return heard;
     }
@@ -166,7 +178,7 @@ class Session {
   async hold(work, options, complain) {
     const { lease } = this;
     const forget = onAbort(options.signal, () => lease.askToStop('cancelled'));
-    this.follow().catch(() => {}); // The deadline stays valid, even if the daemon has died.
+    if (!this.wantsLock) this.follow();
     if (this.reportsStart) lease.onFirstSign = () => this.deliver('/started', { token: lease.token });
     let reported;
     lease.watch(this.election, options, (why) => {
@@ -183,11 +195,15 @@ class Session {
   // Goes on reading after the end of the leadership, so that the daemon waits for the work to settle.
   async follow() {
     const { lease } = this;
-    for (;;) {
-      const heard = await this.nextEvent();
-      if (heard.event === 'extended' && heard.token === lease.token) lease.extend(heard);
-      if (heard.event === 'revoke') lease.askToStop(heard.reason);
-      if (heard.event === 'lost') lease.drop(heard.reason);
+    try {
+      for (;;) {
+        const heard = await this.nextEvent();
+        if (heard.event === 'extended' && heard.token === lease.token) lease.extend(heard);
+        if (heard.event === 'revoke') lease.askToStop(heard.reason);
+        if (heard.event === 'lost') lease.drop(heard.reason);
+      }
+    } catch {
+      // The deadline stays valid, even if the daemon has died.
     }
   }
 
@@ -234,16 +250,16 @@ class Session {
     return this.tell(what, { token: this.token, ...more });
   }
 
-  // The result of a job would be lost for good, so that is repeated while the process lacks a descriptor.
+  // A job or a lock fails without its last report, so that is repeated while the process lacks a descriptor.
   async tell(what, fields) {
-    const endsJob = what === 'stopped' && this.wantsSlot && this.token;
+    const isNeeded = what === 'stopped' && (this.wantsSlot || this.wantsLock) && this.token;
     const giveUpAt = monotonicNs() + LONGEST_SHORTAGE_NS;
     for (;;) {
       try {
         await this.post(`/${what}`, fields);
         return true;
       } catch (error) {
-        if (!endsJob || !lacksDescriptor(error) || monotonicNs() >= giveUpAt) return false;
+        if (!isNeeded || !lacksDescriptor(error) || monotonicNs() >= giveUpAt) return false;
       }
       await sleep(RETRY_AFTER);
     }

@@ -1,5 +1,5 @@
 // What the types of the Node.js package must accept and reject. tools/lint/clients.sh compiles this file.
-import { BellwetherError, lead, leadShards, leader, once, owner, watch } from '../../../client/node';
+import { BellwetherError, lead, leadShards, leader, lock, once, owner, watch } from '../../../client/node';
 import { FakeNode } from '../../../client/node/testing';
 
 export async function accepted(signal: AbortSignal): Promise<string | null> {
@@ -25,7 +25,16 @@ export async function withShards(): Promise<number | undefined> {
   return node.stopped(await node.grant({ shard: 3 }));
 }
 
+export async function withLock(signal: AbortSignal): Promise<number> {
+  const text: string = await lock('stock', ({ token }) => token.toFixed(), { timeout: 0, releaseOnError: true });
+  return lock('stock', async ({ mayAct }) => (mayAct() ? text.length : 0), { signal, grace: 60000 });
+}
+
 export async function rejected(): Promise<string> {
+  // @ts-expect-error: no call for a lock preempts another.
+  await lock('stock', () => {}, { priority: 3 });
+  // @ts-expect-error: the call gives the value of its work.
+  (await lock('stock', async () => 3)).toUpperCase();
   // @ts-expect-error: the daemon derives the priority of a shard.
   await leadShards('orders', 12, () => {}, { priority: 3 });
   // @ts-expect-error: a number could be seconds or milliseconds.

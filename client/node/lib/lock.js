@@ -1,0 +1,33 @@
+// Runs a function in one place at a time.
+'use strict';
+
+const { BellwetherError } = require('./error');
+const { warn } = require('./http');
+const { campaign, release } = require('./lead');
+const { check, promisesOf } = require('./options');
+const { LockWait } = require('./wait');
+
+async function lock(name, work, options = {}) {
+  if (typeof name !== 'string' || typeof work !== 'function') {
+    throw new TypeError('write lock(name, work, options), with a name such as "migrate" and a function');
+  }
+  check('lock', name, options);
+  const wishes = { lock: 1, ...promisesOf(options) };
+  const session = await campaign(name, { ...options, priority: undefined }, wishes, new LockWait(options.timeout));
+  if (!session) throw options.signal.reason;
+  let value;
+  const result = await session.hold(async (leadership) => {
+    value = await work(leadership);
+    session.lease.checkClock(); // After a stall or a blocked event loop, no timer has fired yet.
+  }, options, (text) => warn(name, options, text));
+  const isReleased = await release(session, result, options);
+  const { ended, failed, error } = result;
+  if (failed) throw error;
+  if (ended || !isReleased) {
+    const why = ended ? ended.code : 'the daemon did not take it back';
+    throw new BellwetherError('interrupted', `the lock was lost while the work ran: ${why}`);
+  }
+  return value;
+}
+
+module.exports = { lock };
