@@ -228,8 +228,8 @@ KeygenReport use_new_keys(const KeyedMesh& mesh, const std::vector<std::string>&
         report.is_changed = report.is_changed || report.nodes.back().is_changed;
     }
     report.next =
-        "run `bellwether reload` on that host, and before that `bellwether drain` if it is a distant voter; when "
-        "`bellwether status` shows all links up again, undrain it, and run --drop-old-key " +
+        "run `bellwether reload` on that host, and before that `bellwether drain` if it is a distant voter; let "
+        "two leases pass, wait for all links with `bellwether status --wait 2m`, undrain it, and run --drop-old-key " +
         with_commas(names);
     if (is_for_workers(mesh, names)) {
         report.next = "give " + node::workers_secret_file(mesh.config()).string() +
