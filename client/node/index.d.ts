@@ -56,7 +56,8 @@ export interface LeadOptions extends Options {
   stuckAfter?: number;
   /**
    * Ends the process after `stuckAfter`, before the leadership is given up, with status 121 and without any clean-up.
-   * That needs the event loop.
+   * That needs the event loop. It uses SIGKILL in a worker thread, or while a call to a file system or a resolver is
+   * under way, because an exit would not end the process then.
    */
   exitWhenStuck?: boolean;
   /**

@@ -46,6 +46,8 @@ def lead(election: str, *, metadata: Mapping[str, object] | None = None, priorit
 
     After an exception, the next leader waits for the last deadline. With `release_on_error` it begins at once: set that
     only if an exception leaves no thread, task or request running. It covers no cancellation, exit or stuck work.
+
+    A standby whose event loop is blocked gives its grant back after 5 s, and stands again when the loop runs.
     """
     pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
     asked = request(election, metadata, priority=priority, forks=int(forks), grace_ms=pace.grace_ms, **pace.promises)

@@ -5,6 +5,7 @@ import unittest
 from pathlib import Path
 
 from bellwether.testing import FakeNode
+from tests import PATIENCE
 
 FOLDER = Path(__file__).resolve().parents[1]
 
@@ -27,6 +28,17 @@ class ReadmeTest(unittest.TestCase):
             finally:
                 service.kill()
                 service.communicate()
+
+    def test_the_lock_runs_its_block_once(self):
+        blocks = (FOLDER / "README.md").read_text("utf-8").split("```python\n")[1:]
+        program, = (code for block in blocks if "bellwether.lock(" in (code := block.split("```")[0]))
+        with FakeNode() as node:
+            environment = {**os.environ, "BELLWETHER_RUN_DIR": str(node.run_dir), "PYTHONPATH": str(FOLDER)}
+            with subprocess.Popen([sys.executable, "-Bc", program], env=environment, text=True,
+                                  stdout=subprocess.PIPE) as call:
+                token = node.grant()
+                self.assertEqual(call.communicate(timeout=PATIENCE)[0], f"the migration, with token {token}\n")
+            self.assertEqual((call.returncode, node.has_stopped(token)), (0, True))
 
 
 if __name__ == "__main__":
