@@ -17,7 +17,8 @@ public class Consumer {
     public static void main(String[] args) throws InterruptedException {
         if (args.length != 1) throw new IllegalArgumentException("name the database, as in jdbc:postgresql://db1/shop");
         // The work starts no thread, and an exception closes its connection. So the next owner need not wait.
-        Election orders = Election.named("orders").stuckAfter(Duration.ofMinutes(1)).releaseOnError(true);
+        Election orders = Election.named("orders").stuckAfter(Duration.ofMinutes(1)).releaseOnError(true)
+                .grace(Duration.ofSeconds(8)); // A hand-over or a signal lets the step finish.
         orders.leadShards(SHARDS, lead -> consume(args[0], lead)).await();
     }
 

@@ -7,7 +7,6 @@
 #include <functional>
 #include <future>
 #include <string>
-#include <thread>
 #include <variant>
 #include <vector>
 
@@ -57,28 +56,32 @@ int main(int argc, char** argv) {
     // process dies, the daemon waits for the end of the lease.
     client::Session session{context, argv[1], {.election = *election, .forks = true}};
     std::promise<void> stop;
-    std::thread worker;
+    std::future<void> worker;
     const auto stop_work = [&] {
-        if (!worker.joinable()) return;
+        if (!worker.valid()) return;
         stop.set_value();
-        worker.join();
+        // The daemon would end a silent session, and let the next host begin beside the last action.
+        while (worker.wait_for(0s) != std::future_status::ready) (void)session.next(20ms);
+        worker.get();
     };
-    // The session resigns at the end of main(). Dying of the signal would count as a crash.
-    (void)std::signal(SIGTERM, [](int) { is_asked_to_end = 1; });
+    // The session resigns at the end of main(). Dying of a signal would count as a crash.
+    for (const int signal : {SIGTERM, SIGINT}) (void)std::signal(signal, [](int) { is_asked_to_end = 1; });
     while (!session.is_over() && is_asked_to_end == 0) {
         const auto event = session.next(1s);
         if (!event) continue;
         if (const auto* granted = std::get_if<client::Granted>(&*event)) {
             std::printf("leading with token %llu\n", static_cast<unsigned long long>(granted->token.value));
-            stop_work();
-            stop = {};
-            worker = std::thread{work, session.guard(), std::cref(command), stop.get_future()};
+            if (!worker.valid()) {  // Otherwise the guard passes the new token on.
+                stop = {};
+                worker = std::async(std::launch::async, work, session.guard(), std::cref(command), stop.get_future());
+            }
         } else if (std::holds_alternative<client::Revoke>(*event)) {
             stop_work();
             session.revoked();  // Only after the last action has ended.
             std::printf("asked to stop\n");
         } else if (std::holds_alternative<client::Lost>(*event)) {
             stop_work();
+            session.revoked();  // Gives back a token that was granted meanwhile.
             std::printf("lost\n");
         } else if (const auto* refused = std::get_if<client::Refused>(&*event)) {
             std::fprintf(stderr, "%s\n", refused->text.c_str());

@@ -1,8 +1,14 @@
 """Builds the C++ of docs/client.md as it is printed, against the installed headers, and runs it."""
 
+import signal
+import subprocess
+
 import harness
-from harness import BIN, ROOT, manual, until
+from harness import manual, until
 from harness.waiting import holds
+from integration.clients.cpp import Compiling
+from integration.clients.fake import order
+from integration.clients.printed_lock import take_turns_with_run
 
 # What the page leaves to the reader.
 FOLLOWER = """#include <filesystem>
@@ -22,6 +28,21 @@ void start_my_service(const std::filesystem::path& run_dir) { std::thread{lead, 
 LEADER = """#include <filesystem>
 void lead(const std::filesystem::path&);
 int main(int, char** argv) { lead(argv[1]); }"""
+# With a second argument, the work waits until it is told of its end, and then for a line.
+LOCKER = """#include <filesystem>
+#include <iostream>
+#include <unistd.h>
+#include <bellwether/client/guard.hpp>
+bool migrate_under_lock(const std::filesystem::path&);
+bool is_slow;
+void migrate(bellwether::client::Guard guard) {
+    std::cout << "migrates with token " << guard.token().value << std::endl;
+    if (!is_slow) return;
+    while (guard.may_act()) usleep(1000);
+    std::cout << "is told" << std::endl;
+    std::cin.get();
+}
+int main(int count, char** argv) { is_slow = count > 2; return migrate_under_lock(argv[1]) ? 0 : 1; }"""
 # The lines of the page replace UNBLOCK.
 PARENT = """#include <csignal>
 #include <iostream>
@@ -40,31 +61,13 @@ int main(int, char** argv) {
 LEADING = "Becoming the leader", "Acting as the leader"
 
 
-class Page(harness.TestCase):
-    def setUp(self):
-        harness.need("g++", "cmake")
-        self.libraries = [BIN.parent / f"libbellwether_{name}.a" for name in ("client", "protocol")]
-        if not all(library.exists() for library in self.libraries):
-            self.skipTest("the libraries of the client are not in the folder above the programs")
-        self.work = self.folder()
-        harness.run("cmake", f"-DFROM={ROOT}", f"-DTO={self.work}/include", "-P", ROOT / "client/cmake/headers.cmake")
-
-    def compiled(self, name, source):
-        (self.work / f"{name}.cpp").write_text(source)
-        harness.run("g++", "-std=c++20", "-Wall", "-Werror", "-Iinclude", "-c", f"{name}.cpp", cwd=self.work,
-                    timeout=180)
-        return f"{name}.o"
-
+class Page(Compiling):
     def printed(self, section):
         block = manual.blocks("docs/client.md", "cpp", section)[0]
         return self.compiled(section.split()[0], block)
 
-    def linked(self, *parts):
-        harness.run("g++", *parts, *self.libraries, "-lzmq", cwd=self.work, timeout=180)
-        return self.work / "a.out"
-
     def test_the_service_passes_the_printed_test_and_hands_over_in_a_real_mesh(self):
-        self.assertEqual(len(manual.blocks("docs/client.md", "cpp")), 5, "each block needs a test")
+        self.assertEqual(len(manual.blocks("docs/client.md", "cpp")), 6, "each block needs a test")
         service = [*map(self.printed, LEADING), self.compiled("service", SERVICE)]
         test = self.linked(*service, self.printed("Testing your program"), "-lgtest_main", "-lgtest")
         said = harness.run(test, env={"TEST_TMPDIR": f"{self.folder()}/"}).out
@@ -79,6 +82,37 @@ class Page(harness.TestCase):
         until(lambda: a.cli("stepdown", "backups", status=None).status == 0, "b can take over")
         second.until_says("written with ")
         self.assertIn("stopped", first.output())
+
+    def test_the_lock_takes_turns_and_its_work_runs_once_even_if_the_lock_is_lost(self):
+        program = self.linked(self.printed("Taking a lock"), self.compiled("locker", LOCKER))
+        take_turns_with_run(self, "migrate", lambda node: node.spawn(program, node.run_dir))
+
+        a, b, c = self.mesh("a b c", lease=2)
+
+        def begin(node):
+            holder = node.spawn(program, node.run_dir, "slow", stdin=subprocess.PIPE)
+            holder.until_says("migrates")
+            return holder
+
+        def assert_interrupted(holder):
+            order(holder, "")
+            self.assertEqual((holder.wait(), holder.output().count("migrates")), (1, 1))
+
+        lost = begin(a)
+        a.kill()
+        lost.until_says("is told")
+        a.start()
+        self.assertEqual(a.spawn(program, a.run_dir).wait(), 0)
+        assert_interrupted(lost)
+
+        revoked = begin(b)
+        waiter = c.spawn(program, c.run_dir)
+        b.signal(signal.SIGTERM)
+        revoked.until_says("is told")
+        holds(lambda: not waiter.output(), "the next holder waits for the work", 3)
+        assert_interrupted(revoked)
+        b.until_exit(0)
+        self.assertEqual(waiter.wait(), 0)
 
     def test_with_the_printed_lines_a_child_of_the_callback_gets_signals(self):
         _, lines = manual.blocks("docs/client.md", "cpp", "Becoming the leader")

@@ -13,6 +13,7 @@ from integration.clients.conformance import Cancellation, Conformance
 from integration.clients.fake import Node, order
 from integration.clients.pace import Pace
 from integration.clients.packages import DRIVERS, OLDEST, oldest, shell
+from integration.clients.printed_lock import take_turns_with_run
 from integration.clients.reports import Exceptions
 from integration.clients.shortage import without_descriptors
 
@@ -137,9 +138,17 @@ class Python(packages.Python, Pace, Exceptions, Conformance, harness.TestCase):
 
 class Go(packages.Go, Pace, Cancellation, harness.TestCase):
     def samples(self):
+        return [each for each in self.programs_of_the_readme() if ".Lock(" not in each]
+
+    def programs_of_the_readme(self):
         service, *parts, _ = self.readme("go")
         programs = [service, *(service[:service.index("\tjobs :=")] + part + "}\n" for part in parts)]
         return [each.replace('"log"', '"fmt"; "log"') if "fmt." in each else each for each in programs]
+
+    def test_the_lock_of_the_readme_waits_for_a_command(self):
+        sample, = (each for each in self.programs_of_the_readme() if ".Lock(" in each)
+        program = self.program(self.project("lock", self.from_archive), sample)
+        take_turns_with_run(self, "stock", lambda node: self.start(node, program=program))
 
     def test_the_readme_keeps_the_other_shards_working_beside_a_panic(self):
         sample, = (each for each in self.samples() if "recover()" in each)

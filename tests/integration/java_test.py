@@ -12,9 +12,10 @@ from harness import ROOT, manual, run, until
 from integration.clients import java
 from integration.clients.fake import Node, order
 from integration.clients.packages import DRIVERS, OFFLINE
+from integration.clients.printed_lock import take_turns_with_run
 
 # Around the loop of the README.
-SERVER = """import bellwether.*;
+SERVER = """import bellwether.*; import java.time.Duration;
 public class Server {
     static int calls;
     public static void main(String[] args) throws InterruptedException {
@@ -22,11 +23,15 @@ public class Server {
             if (++calls == 1) throw new java.sql.SQLException("no database");
             if (calls == 2) throw new StackOverflowError();
             System.out.println("works");
-            Thread.sleep(Long.MAX_VALUE);
+            while (lead.mayAct()) Thread.sleep(50);
         };
         %s
     }
 }"""
+
+# Around its lock.
+LOCK = """import bellwether.*; import java.time.Duration;
+public class Stock { public static void main(String[] args) { %s System.out.println(result); } }"""
 
 # Its work waits for a socket in a virtual thread, as the driver of a database does. It compiles with Java 17.
 READER = """import java.net.*; import java.util.concurrent.*;
@@ -189,8 +194,15 @@ class DefaultOfAJob(_Java):
         call.until_says("ran true")
 
 
-class WaitForALock(_Java):
-    def test_its_end_and_its_pauses_follow_the_lines_of_the_daemon(self):
+class Locks(_Java):
+    def test_the_lock_of_the_readme_waits_for_a_command_and_gives_its_result(self):
+        lock, = manual.blocks("client/java/README.md", "java", "Locks")
+        source = self.folder() / "Stock.java"
+        source.write_text(LOCK % lock)
+        java.javac("-cp", self.classes, "-d", self.classes, source)
+        take_turns_with_run(self, "stock", lambda node: self.start(node, "Stock"))
+
+    def test_the_end_and_the_pauses_of_a_wait_follow_the_lines_of_the_daemon(self):
         java.javac("-cp", self.classes, "-d", self.classes, DRIVERS / "LockWaitTest.java")
         run(*java.JAVA, "-cp", self.classes, "bellwether.LockWaitTest")
 
