@@ -8,6 +8,7 @@ DATABASE is a connection string. It needs psycopg 3, the package for Python, and
 
 import signal
 import sys
+import threading
 
 import psycopg
 
@@ -40,6 +41,8 @@ def consume(lead: bellwether.Shard) -> None:
 if __name__ == "__main__":
     if len(sys.argv) != 2:
         sys.exit(__doc__)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    stop = threading.Event()
+    for number in signal.SIGTERM, signal.SIGINT:
+        signal.signal(number, lambda *_: stop.set())
     # The function starts no thread, and an exception closes its connection. So the next owner need not wait.
-    bellwether.lead_shards("orders", SHARDS, consume, release_on_error=True)
+    bellwether.lead_shards("orders", SHARDS, consume, stop=stop, release_on_error=True)

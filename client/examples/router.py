@@ -74,6 +74,8 @@ class Request(BaseHTTPRequestHandler):
 if __name__ == "__main__":
     if len(sys.argv) != 2 or not (port := sys.argv[1].rpartition(":")[2]).isdigit():
         sys.exit(__doc__)
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit())
+    stop = threading.Event()
+    for each in signal.SIGTERM, signal.SIGINT:
+        signal.signal(each, lambda *_: stop.set())
     threading.Thread(target=ThreadingHTTPServer(("", int(port)), Request).serve_forever, daemon=True).start()
-    bellwether.lead_shards("tickets", SHARDS, own, metadata={"address": sys.argv[1]})
+    bellwether.lead_shards("tickets", SHARDS, own, metadata={"address": sys.argv[1]}, stop=stop)

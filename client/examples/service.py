@@ -5,7 +5,9 @@ Usage: service.py RUN_DIR ELECTION
 """
 
 import os
+import signal
 import sys
+import threading
 import time
 
 import msgpack
@@ -23,8 +25,11 @@ def now_ns() -> int:
     return time.clock_gettime_ns(7)  # CLOCK_BOOTTIME. Some builds of Python lack that name.
 
 
+stop = threading.Event()
+for number in signal.SIGTERM, signal.SIGINT:
+    signal.signal(number, lambda *_: stop.set())
 token, valid_until_ns, stands, next_word = 0, 0, False, time.monotonic()
-while True:
+while not stop.is_set():
     if time.monotonic() >= next_word:
         say("alive") if stands else say("campaign", election=sys.argv[2])
         stands, next_word = True, time.monotonic() + 1
@@ -47,3 +52,6 @@ while True:
             token, stands, next_word = 0, False, time.monotonic() + 0.2
     if token and now_ns() < valid_until_ns:
         print(token, os.getpid(), flush=True)  # The work, a short piece at a time, with its token.
+say("resign", status=143)  # A clean stop.
+socket.close(linger=500)  # Milliseconds for that message, in case that no daemon runs.
+socket.context.term()

@@ -24,7 +24,11 @@ async def work(lead: bellwether.Shard) -> None:
 
 async def main(election: str, count: int) -> None:
     shards = asyncio.create_task(bellwether.lead_shards_async(election, count, work))
-    asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, shards.cancel)
+    stop = asyncio.Event()
+    for number in signal.SIGTERM, signal.SIGINT:
+        asyncio.get_running_loop().add_signal_handler(number, stop.set)
+    await asyncio.wait([shards, asyncio.create_task(stop.wait())], return_when=asyncio.FIRST_COMPLETED)
+    shards.cancel()  # Only once: the call now waits for the work, and a second cancellation would end that wait.
     with contextlib.suppress(asyncio.CancelledError):
         await shards
 

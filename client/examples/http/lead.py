@@ -1,6 +1,8 @@
 """Does a short step of the leader's work again and again while this process leads: lead.py HTTP_SOCK"""
 import json
+import signal
 import sys
+import threading
 import time
 from http.client import HTTPConnection, HTTPResponse
 from socket import AF_UNIX, socket
@@ -16,6 +18,9 @@ def post(path: str) -> HTTPResponse:
     return node.getresponse()
 
 
+stop = threading.Event()
+for number in signal.SIGTERM, signal.SIGINT:
+    signal.signal(number, lambda *_: stop.set())
 token, secret = 0, ""
 for line in post("/lead/jobs"):
     news = json.loads(line)
@@ -26,6 +31,9 @@ for line in post("/lead/jobs"):
     elif news.get("event") == "revoke":
         token = 0  # First stop, then say so.
         post(f"/lead/jobs/stopped?token={news['token']}&secret={secret}")
+    if stop.is_set():  # A line comes at least every second.
+        post(f"/lead/jobs/stopped?secret={secret}" + (f"&token={token}&status=143" if token else ""))
+        sys.exit()
     if news.get("token") == token:
         if news["clock_ns"] <= time.clock_gettime_ns(CLOCK_BOOTTIME) < news["valid_until_ns"]:
             print("a short step with token", token, flush=True)

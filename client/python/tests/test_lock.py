@@ -8,7 +8,7 @@ import unittest
 from unittest import mock
 
 import bellwether
-from bellwether import _lead, _platform, _threads, _wait, testing
+from bellwether import _lead, _platform, _session, _threads, _wait, testing
 from bellwether._cause import Cause
 from bellwether.testing import FakeNode
 from tests import PATIENCE
@@ -188,6 +188,7 @@ class WaitTest(_Case):
         self.node.lose("limit", "too many names")
         self.assertEqual(self.node.grant(), call.result(PATIENCE))
         self.answer_with(LIMIT)
+        self.patch(_session, "LONGEST_JOIN", PATIENCE)
         with self.assertRaisesRegex(bellwether.Timeout, "within 0.5 s: too many names"):
             self.token_of(timeout=0.5)
         warning.assert_not_called()

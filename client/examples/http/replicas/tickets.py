@@ -10,6 +10,8 @@ within it. It needs the package for Python.
 
 from __future__ import annotations
 
+import contextlib
+import signal
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -37,12 +39,15 @@ class Counter:
             self.count += 1
             return f"{self.lead.token}-{self.count}"
 
-    def stand(self) -> None:
+    def stand(self, stop: threading.Event) -> None:
         while True:
-            with bellwether.lead(ELECTION, metadata={"url": self.url}, run_dir=self.run_dir) as lead:
+            with bellwether.lead(ELECTION, metadata={"url": self.url}, run_dir=self.run_dir, stop=stop) as lead:
                 self.use(lead)
-                lead.wait()
+                while not stop.is_set() and not lead.wait(0.1):
+                    pass
                 self.use(None)
+                if stop.is_set():
+                    sys.exit()  # Inside the block, that is a clean stop.
 
     def use(self, lead: bellwether.Lead | None) -> None:
         with self.lock:
@@ -78,8 +83,12 @@ def main() -> None:
             self.end_headers()
             self.wfile.write(body)
 
+    stop = threading.Event()
+    for number in signal.SIGTERM, signal.SIGINT:
+        signal.signal(number, lambda *_: stop.set())
     threading.Thread(target=ThreadingHTTPServer((address, int(port)), Caller).serve_forever, daemon=True).start()
-    counter.stand()
+    with contextlib.suppress(bellwether.Stopped):
+        counter.stand(stop)
 
 
 if __name__ == "__main__":
