@@ -14,11 +14,13 @@ running_units() {
         cut -d ' ' -f 1
 }
 
+# file_of UNIT: prints the name of its configuration.
+file_of() { systemctl show --property ExecStart "$1" | grep -ow 'workers\.toml' || echo mesh.toml; }
+
 # would_start UNIT: the new daemon accepts the files of this node or worker. Otherwise the mistake is printed.
 would_start() {
     node=${1#*@}
-    file=$(systemctl show --property ExecStart "$1" | grep -ow 'workers\.toml' || echo mesh.toml)
-    runuser -u bellwether -- "$bin/bellwether" check "/etc/bellwether/$file" --node "${node%.service}" \
+    runuser -u bellwether -- "$bin/bellwether" check "/etc/bellwether/$(file_of "$1")" --node "${node%.service}" \
         --state-dir /var/lib/bellwether >/dev/null
 }
 
@@ -43,9 +45,12 @@ is_kept_for_job() {
     # shellcheck disable=SC2086 # These are several words.
     job=$(running_jobs $options | sed -n 1p)
     [ -n "$job" ] || return 1
+    # Another voter may fail while the drain waits for the job. No majority needs a worker.
+    check=''
+    [ "$(file_of "$1")" != mesh.toml ] || check="$bin/bellwether status --wait 2m $options && "
     say "$1 keeps running the old version, because a restart would interrupt $job.
 To wait for its end and then restart the daemon, run this as root:
-    $bin/bellwether drain $options && systemctl restart $1
+    $bin/bellwether drain $options && ${check}systemctl restart $1
 The drain is refused if no other host can take some work. Then restart the daemon after that end; see:
     $bin/bellwether status $options"
 }

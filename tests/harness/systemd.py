@@ -7,12 +7,12 @@ from unittest import SkipTest
 
 from .node import Node
 from .places import need, need_root
-from .process import Result, living_processes, run
+from .process import Process, Result, living_processes, run
 from .waiting import until
 
 # Of this machine it sees /usr and the programs, read-only, and the folder of the mesh.
 _BOOT = """
-mkdir root
+mkdir -p root
 mount -t tmpfs -o mode=755 tmpfs root
 cd root
 mkdir -p usr etc run proc sys dev old opt/bin ".$MESH"
@@ -32,7 +32,7 @@ printf '[Manager]\\nDefaultEnvironment=BELLWETHER_RUN_DIR=%s\\n' "$BELLWETHER_RU
 pivot_root . old
 umount --lazy /old
 exec env -i container=other SYSTEMD_UNIT_PATH="$UNITS" SYSTEMD_GENERATOR_PATH=/none \\
-    setpriv --bounding-set -sys_time,-sys_module,-sys_rawio,-syslog /lib/systemd/systemd
+    setpriv --bounding-set -sys_boot,-sys_time,-sys_module,-sys_rawio,-syslog /lib/systemd/systemd
 """
 
 
@@ -54,11 +54,16 @@ def remove_cgroups(temporary_files: Path) -> None:
 
 
 class Systemd:
-    def __init__(self, node: Node, units: dict[str, str]) -> None:
-        """`units` has the text for each file name. It ends with the other processes of the node."""
+    def __init__(self, node: Node, units: dict[str, str], lan: bool = False) -> None:
+        """`units` has the text for each file name. It ends with the other processes of the node.
+
+        It has no network, unless `lan` gives it that of the node, in a mesh with `lan=True`.
+        """
+        assert not lan or node.address != "127.0.0.1", "systemd must not get the network of this machine"
         need_root("to run systemd")
         need("/lib/systemd/systemd", "unshare", "nsenter", "setpriv")
-        unshare = ["unshare", "--net", "--mount", "--uts", "--ipc", "--cgroup", "--pid", "--fork", "--kill-child"]
+        unshare = ["unshare", "--mount", "--uts", "--ipc", "--cgroup", "--pid", "--fork", "--kill-child"]
+        unshare += [] if lan else ["--net"]
         if (trial := run(*unshare, "--mount-proc", "true", status=None)).status != 0:
             raise SkipTest(f"this host makes no namespaces: {trial.text}")
         folder = node.home / "units"
@@ -69,6 +74,7 @@ class Systemd:
         outer = node.spawn("sh", "-c", 'echo $$ >"$0/cgroup.procs" && exec "$@"', new_cgroup(),
                            *unshare, "sh", "-ec", _BOOT,
                            env={"MESH": str(node.home.parent), "PROGRAMS": str(node.bin), "UNITS": str(folder)})
+        self._node, self._outer = node, outer
         self._pid = until(lambda: [each.pid for each in living_processes() if each.parent == outer.pid], "it boots")[0]
         # Until then the process has the root directory of this machine, where systemctl would find another systemd.
         until(lambda: Path(f"/proc/{self._pid}/comm").read_text() == "systemd\n", "systemd starts")
@@ -76,6 +82,14 @@ class Systemd:
 
     def ctl(self, *words: str, status: int | None = 0) -> Result:
         return run("nsenter", "--all", "--target", self._pid, "systemctl", *words, status=status)
+
+    def spawn(self, script: str) -> Process:
+        """As root on that host, where the programs are in PATH."""
+        return self._node.spawn("nsenter", "--all", "--target", self._pid, "setpriv", "--bounding-set", "-sys_boot",
+                                "env", "PATH=/opt/bin:/usr/bin", "sh", "-c", script)
+
+    def has_ended(self) -> bool:
+        return self._outer.poll() is not None
 
     def show(self, unit: str, key: str = "ActiveState") -> str:
         return self.ctl("show", "--value", "--property", key, unit).text

@@ -77,7 +77,7 @@ class Compose(boxes.TestCase):
         self.assertNotIn(boxes.VERSION, self.versions())
         with self.step("the upgrade"):
             self.tag("new", boxes.VERSION)
-            self.host.sh(printed("--force-recreate"))
+            self.host.sh(printed("--force-recreate").replace("status --wait 2m", "forecast"))  # docs/older-versions.md
         self.assertEqual(self.versions().count(boxes.VERSION), 6)
 
     def install(self, commands=None):

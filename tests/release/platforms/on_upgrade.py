@@ -1,6 +1,7 @@
 """docs/versions.md with the archives alone: an older mesh with workers is upgraded, turns patient, and goes back."""
 
 import json
+import re
 import time
 from collections import Counter
 
@@ -26,6 +27,7 @@ UNITS = {
 REPORT = '#!/bin/sh\necho "$BELLWETHER_SLOT $BELLWETHER_TOKEN $BELLWETHER_NODE" >>/share/slots'
 BACKUP = "bellwether run --election backups --once-per 1d"
 RESTART_ALL = RESTART_JOBS.replace("'bellwether-run@*'", "'bellwether-run@*' " + " ".join(UNITS))
+DRAIN_VOTER = re.search("`([^`]* drain --keep.*?)`", (harness.ROOT / "docs/versions.md").read_text())[1]
 # The steps of docs/changes.md, as lease and heartbeat.
 TO_PATIENT = [("18s", "250ms")]
 TO_CLOUD = [("5s", "250ms"), ("2s", "50ms"), ("1s", "50ms")]
@@ -126,8 +128,7 @@ class Upgrade(Hosts):
         """By the steps for the maintenance of a host."""
         with self.step(f"each host changes to {version}"):
             for host in hosts:
-                host.until("bellwether drain" if host in self.workers else
-                           "bellwether forecast && bellwether drain --keep")
+                host.until("bellwether drain" if host in self.workers else DRAIN_VOTER)
                 host.sh(install + RESTART_ALL + "bellwether undrain")
                 self.assertEqual(host.sh("bellwether status --json | jq -r .version"), version)
                 self.until_work_is_on(self.workers)

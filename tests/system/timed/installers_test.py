@@ -22,7 +22,9 @@ class RunningJobs(harness.SteadyCase):
         job.until_says("begun")
         self.assertEqual((running_jobs(a), running_jobs(b)), ([], ["the scheduled job backups"]))
         advice = call(b, "systemctl() { echo --node b; }; is_kept_for_job bellwetherd@b").out
-        self.assertIn("drain --node b && systemctl restart bellwetherd@b", advice)
+        self.assertRegex(advice, "drain --node b && .* status --wait 2m --node b && systemctl restart bellwetherd@b")
+        for_worker = call(b, "systemctl() { echo workers.toml --node b; }; is_kept_for_job bellwetherd@b").out
+        self.assertIn("drain --node b && systemctl restart bellwetherd@b", for_worker)
         self.assertIn("backups", call(b, advice.splitlines()[-1]).out)
         (b.home / "finish").touch()
         self.assertEqual(job.wait(), 0)

@@ -1,7 +1,9 @@
-"""The block that opens docs/maintenance.md, as it is printed. It is judged by whether work is lost."""
+"""The commands that take a voter down, as the manual and the programs print them. No work may be lost."""
+
+import re
 
 import harness
-from harness import holds, manual, until
+from harness import ROOT, holds, manual, until
 from harness.clock import NOON
 
 REBOOT, = manual.blocks("docs/maintenance.md", "sh")
@@ -20,6 +22,10 @@ echo begun >>../batches
 while :; do sleep 0.1; done
 """
 TWO_HALVES = 'echo begun >>"../$0"; until test -e ../go-on; do sleep 0.1; done; echo finished >>"../$0"'
+
+
+def in_text(page):
+    return re.search("`([^`]* drain --keep.*?)`", (ROOT / page).read_text())[1]
 
 
 class Reboot(harness.TestCase):
@@ -42,7 +48,7 @@ class Reboot(harness.TestCase):
     def paste(self, host, block=REBOOT):
         """This `reboot` cuts the power, so only what the block has done before can save any work."""
         pids = " ".join(str(each.pid) for each in host.processes if each.poll() is None)
-        return host.spawn("bash", "-c", f"reboot() {{ kill -KILL {pids}; }}\n{block}")
+        return host.spawn("bash", "-c", f"systemctl() {{ :; }}; reboot() {{ kill -KILL {pids}; }}\n{block}")
 
     def boot(self, host, shell):
         self.assertEqual(shell.wait(), 0, shell.output())
@@ -81,6 +87,74 @@ class Reboot(harness.TestCase):
         self.assertEqual(shell.wait(), 1, shell.output())
         self.assertFalse(a.status()["draining"])
         self.assertEqual(self.lines("batches"), before)
+
+
+class VoterFailsDuringDrain(harness.TestCase):
+    """The drain of a waits for a job, and c stops meanwhile. Without a, the mesh would now have no majority."""
+
+    STAND_INS = """
+        on() { BELLWETHER_RUN_DIR=../run/demo/$1 "${@:2}"; }
+        down() { echo GOES DOWN; exit; }
+        reboot() { down; }
+        systemctl() { [[ $1 == show ]] && echo --node a || down; }
+        docker() { [[ $2 == exec ]] || down; shift 2; [[ $1 != -T ]] || shift; on "$@"; }
+        kubectl() {
+            case $1 in
+                rollout) for each in a b c; do on $each bellwether status --ready || return; done ;;
+                exec) on a "${@:6}" ;;
+                *) down ;;
+            esac
+        }
+    """
+
+    def check(self, commands):
+        a, _, c = mesh = self.mesh("a b c", lease=3)
+        job = a.spawn(*RUN, "backups", "--once-per", "1d", "--", "sh", "-c", TWO_HALVES, "backups", env=NOON)
+        until((mesh.folder / "backups").exists, "the job runs on a")
+        until(lambda: all(host.cli("status", "--ready", status=None).status == 0 for host in mesh), "all are ready")
+        commands = commands if isinstance(commands, str) else commands(a)
+        shell = a.spawn("bash", "-c", self.STAND_INS + commands.replace("--wait 2m", "--wait 5s"))
+        until(lambda: a.status()["draining"] or shell.poll() is not None, "the drain has begun")
+        self.assertIsNone(shell.poll(), shell.output())
+        c.stop()
+        (mesh.folder / "go-on").touch()
+        self.assertEqual(job.wait(), 0)
+        self.assertEqual(shell.wait(), 1, shell.output())
+        self.assertNotIn("GOES DOWN", shell.output())
+        self.assertIn("no majority without a", shell.output(), "the drain itself has succeeded, with a warning")
+
+        c.start()
+        a.cli("undrain")
+        a.cli("status", "--wait", "1m")
+        until(lambda: a.cli("forecast", status=None).status == 0, "any host may fail")
+        self.assertIn("GOES DOWN", a.run("bash", "-c", self.STAND_INS + commands).out)
+
+    def test_a_reboot(self):
+        self.check(REBOOT)
+
+    def test_a_long_drain(self):
+        self.check(in_text("docs/maintenance.md") + " && down")
+
+    def test_an_upgrade(self):
+        self.check(in_text("docs/versions.md") + " && down")
+
+    def test_the_example_of_the_help(self):
+        self.check(re.search("(?m)^  (.* drain --keep.*)", harness.run("bellwether", "drain", "--help").out)[1]
+                   + " && down")
+
+    def test_the_advice_of_the_installers(self):
+        def advice(host):
+            script = self.STAND_INS + 'bin=$1; say() { echo "$*"; }; . "$0"; is_kept_for_job bellwetherd@a'
+            said = host.run("bash", "-c", script, ROOT / "packaging/restarts.sh", harness.plain(host.bin)).out
+            return re.search(".*systemctl restart.*", said)[0]
+
+        self.check(advice)
+
+    def test_the_loop_for_compose(self):
+        self.check(*(block for block in manual.blocks("docs/containers.md", "") if "--force-recreate" in block))
+
+    def test_the_loop_for_kubernetes(self):
+        self.check(*(block for block in manual.blocks("docs/containers.md", "") if "kubectl delete pod" in block))
 
 
 if __name__ == "__main__":

@@ -75,9 +75,9 @@ class CleanStops(harness.TestCase):
 class Warnings(harness.TestCase):
     def test_drain_warns_and_its_examples_do_not_reboot_if_the_majority_needs_this_host(self):
         _, b, c = self.mesh("a b c")
-        in_help = re.search("(?m)^  (bellwether .* reboot)$", b.cli("drain", "--help").out)[1]
-        in_manual = re.search("`(.*? drain --keep)`", (harness.ROOT / "docs/maintenance.md").read_text())[1]
-        scripts = [f"reboot() {{ echo REBOOTED; }}; {line}" for line in (in_help, f"{in_manual} && reboot")]
+        in_help = re.search("(?m)^  (bellwether .* drain --keep.*)", b.cli("drain", "--help").out)[1]
+        in_manual = re.search("`([^`]* drain --keep.*?)`", (harness.ROOT / "docs/maintenance.md").read_text())[1]
+        scripts = [f"reboot() {{ echo REBOOTED; }}; {line} && reboot" for line in (in_help, in_manual)]
         for script in scripts:
             until(lambda: b.cli("forecast", status=None).status == 0, "any host may fail")
             said = b.run("sh", "-c", script)
