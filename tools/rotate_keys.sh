@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Gives the nodes of a running mesh new keys, without a restart or a change of leader: docs/security.md.
+# Gives the nodes of a running mesh new keys, without a restart: docs/security.md.
 set -euo pipefail
 
 usage() {
@@ -9,6 +9,9 @@ Usage: tools/rotate_keys.sh CONFIG [--node NAME]... [--each COMMAND] [--workers 
 Gives a new key to all nodes of CONFIG, or only to those named. First the new public keys are added on every host, then
 one node after the other starts to use its new secret, and at last the old keys are removed. If this is interrupted,
 repeat the same call to continue.
+
+This script drains no node. A new key closes the links of its node for about 14 round trips, which can kill the work of
+a distant host, as in another region. For such a mesh, take the steps of "Replacing a key" in docs/security.md instead.
 
   --each COMMAND  bash command that copies CONFIG and the secret of the node $NODE to the host of $NODE, makes the
                   daemon there reload them, and returns when that node is linked to the others again. Without it, the

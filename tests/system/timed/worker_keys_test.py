@@ -8,7 +8,7 @@ from harness import BIN, ROOT, holds, now, until
 from harness.places import environment
 
 SHARDS = 4
-NEW_KEY, USE_NEW_KEY, DROP_OLD_KEY = re.findall(r"(?m)^bellwether keygen .*-key workers\b",
+NEW_KEY, USE_NEW_KEY, DROP_OLD_KEY = re.findall(r"`(bellwether keygen [^`]*-key workers)`",
                                                 (ROOT / "docs/security.md").read_text())
 
 

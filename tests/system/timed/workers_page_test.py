@@ -33,9 +33,10 @@ def shards_of(user):
 
 
 KEY_STEPS = (ROOT / "docs/security.md").read_text().partition("### Replacing or revoking the key")[2]
-PAGE = (ROOT / "docs/workers.md").read_text() + KEY_STEPS
+PAGE = (ROOT / "docs/workers.md").read_text()
 BLOCKS = re.findall(r"(?ms)^```sh\n(.*?)^```", PAGE)
-(KEYGEN,), (DAEMON, SERVICE), (SHARDS, JOB), (LIST, TRANSFER, DRAIN, UNDRAIN), ROTATION = map(commands_in, BLOCKS)
+(KEYGEN,), (DAEMON, SERVICE), (SHARDS, JOB), (LIST, TRANSFER, DRAIN, UNDRAIN) = map(commands_in, BLOCKS)
+ROTATION = [shlex.split(step) for step in re.findall(r"`(bellwether keygen .*?)`", KEY_STEPS)]
 VOTERS = ("alpha", "bravo", "charlie")
 INDEXER = '#!/bin/sh\necho "indexing with token $BELLWETHER_TOKEN"\nexec sleep 600\n'
 CONSUMER = """#!/bin/sh
