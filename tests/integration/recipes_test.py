@@ -25,9 +25,9 @@ class _Recipe(faults.Recipe, harness.TestCase):
     def blocks(self, language):
         return manual.blocks("docs/recipes.md", language, self.SECTION)
 
-    def boot(self, nodes="a b c"):
+    def boot(self, nodes="a b c", lease=2):
         """Without preemption, the work stays where a fault has put it."""
-        self.hosts = self.mesh(nodes, "[election]\npreempt = false\n" + self.blocks("toml")[0], lease=2, lan=True)
+        self.hosts = self.mesh(nodes, "[election]\npreempt = false\n" + self.blocks("toml")[0], lease=lease, lan=True)
         self.runs = {}
         return self.hosts
 
@@ -318,8 +318,8 @@ class TwoPrograms(_Recipe):
     def setUp(self):
         harness.need("arping", "curl")
 
-    def start_all(self, nodes):
-        self.caller = self.boot(nodes)["caller"]
+    def start_all(self, nodes, lease=2):
+        self.caller = self.boot(nodes, lease)["caller"]
         # It follows a move only if it is told, as it does not ask again by itself.
         self.caller.run("ip", "ntable", "change", "name", "arp_cache", "dev", "eth1", "base_reachable", 3600_000)
         self.job = self.hosts.job("web")  # Its journal fails the test if two services ran at once.
@@ -383,6 +383,17 @@ class TwoPrograms(_Recipe):
         first = self.job.working()
         a.unplug("eth1")
         until(lambda: not Path(f"/proc/{first.pid}").exists(), "the service is killed")
+
+    def test_a_stall_of_the_daemon_that_the_lease_bears_costs_only_the_address_for_that_time(self):
+        a, = self.start_all("a", lease=30)
+        self.until_served()
+        first = self.job.working()
+        a.pause()
+        until(lambda: not self.has_address(a), "the address expires")
+        harness.holds(lambda: Path(f"/proc/{first.pid}").exists(), "the service goes on", 4)
+        a.resume()
+        self.until_served()
+        self.assertEqual(self.job.working().pid, first.pid)
 
     def test_each_stop_signal_reaches_the_service_or_keeps_it_from_starting(self):
         a, = self.boot("a")

@@ -12,6 +12,7 @@ refuse() { echo "${0##*/}: $*" >&2 && exit 2; }
 (($# == 2)) || refuse "usage: $0 ADDRESS/PREFIX INTERFACE"
 readonly address=$1 interface=$2
 readonly lifetime=3 renewal=0.5 # Seconds.
+readonly no_answer=3            # The status of is-leader when it has waited for the daemon in vain.
 
 # An address that an earlier run has left behind expires soon; a static one, or one from DHCP, does not.
 is_own_address() {
@@ -35,7 +36,12 @@ trap 'release; kill $(jobs -p) 2>/dev/null || true' EXIT # The next leader would
 trap 'trap "" TERM INT; exit 0' TERM INT # A second signal must not break off the release.
 
 # After a freeze, this host may have lost the lead while it did not notice.
-while bellwether is-leader --election "$BELLWETHER_ELECTION" --quiet; do
+while :; do
+    answer=0
+    bellwether is-leader --election "$BELLWETHER_ELECTION" --quiet || answer=$?
+    # The lease may outlast a stall of the daemon, and `run` kills this script if it does not. Only the address expires.
+    ((answer != no_answer)) || continue
+    ((answer == 0)) || break
     [[ $(ip link show dev "$interface") == *LOWER_UP* ]] || refuse "$interface has no link"
     ip address replace "$address" dev "$interface" valid_lft $lifetime preferred_lft $lifetime
     # Tells the neighbours where the address is now. Repeated, as the host that had it before may still answer for it.
