@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Keeps the manual true: the design in the README, examples that fit the shipped configurations, links, the index."""
+"""Keeps the manual true: the design in the README, examples that fit the configurations and zsh, links, the index."""
 
 import os
 import re
@@ -98,13 +98,17 @@ RELEASED_SECTIONS = """
 """
 
 
+def all_pages() -> list[str]:
+    patterns = "*.md", "client/*/README.md", "tests/**/README.md", "tools/**/README.md"
+    readmes = [path.relative_to(ROOT).as_posix() for pattern in patterns for path in ROOT.glob(pattern)]
+    return [*sorted(readmes), *files(".md", folders=("docs",))]
+
+
 def links() -> Iterator[str]:
     """Those of the pages, and the pages that programs and comments name."""
     for link in RELEASED_LINKS.split():
         yield from (f"a release names docs/{link}" for _ in dead_links("docs/README.md", f"]({link})"))
-    patterns = "*.md", "client/*/README.md", "tests/**/README.md", "tools/**/README.md"
-    readmes = [path.relative_to(ROOT).as_posix() for pattern in patterns for path in ROOT.glob(pattern)]
-    for page in [*sorted(readmes), *files(".md", folders=("docs",))]:
+    for page in all_pages():
         yield from dead_links(page, prose_of(page))
     for path in files(".hpp", ".cpp", ".sh", ".py", ".toml", ".yml", folders=(*FOLDERS, "configs", "packaging")):
         for link in re.findall(r"\bdocs/[\w/-]+\.md(?:#[\w-]+)?", read(path)):
@@ -128,6 +132,27 @@ def index() -> Iterator[str]:
             yield f"docs/{page} must name {following} in one line that begins with Next:"
 
 
+def comments_that_run(block: str) -> Iterator[str]:
+    """An interactive zsh takes # for a word. That is harmless only if plain words follow it in a command of its own."""
+    if block.lstrip().startswith("#!"):  # A file, which no one pastes into a terminal.
+        return
+    lines = block.splitlines()
+    for before, line in zip(["", *lines], lines):
+        if line.lstrip().startswith("#"):
+            if not re.fullmatch(r" *#[\w ,.:-]*", line) or before.rstrip().endswith(("&&", "|", "\\")):
+                yield line
+        elif re.search(r"\s#", re.sub("'.*?'|\".*?\"", "", line)):
+            yield line
+
+
+def terminals() -> Iterator[str]:
+    for page in all_pages():
+        for language, block in re.findall(r"(?ms)^ *```(\w*)\n(.*?)^ *```", read(page)):
+            if language in ("", "sh", "bash", "shell", "console"):
+                yield from (f"{page}: zsh would run this comment, so move it into the text: {line.strip()}"
+                            for line in comments_that_run(block))
+
+
 def the_rules_see() -> Iterator[str]:
     """A check that finds nothing may be blind."""
     meshes = {"five": {"alpha"}}
@@ -138,6 +163,11 @@ def the_rules_see() -> Iterator[str]:
     for link, dead in (("../run.md", False), ("run.md", True), ("#liveness-goals", False), ("../run.md#no", True)):
         if bool(list(dead_links("docs/internals/rules.md", f"[text]({link})"))) != dead:
             yield f"{'not ' if dead else ''}found: {link}"
+    for block, runs in (("why  # The cause", True), ("drain &&\n# Then:\nreboot", True), ("# One; two", True),
+                        ("# The host's key", True), ("# On a voter:\nwhy", False), ("echo ' # ' $#", False),
+                        ("#!/bin/sh\nwhy  # The cause", False)):
+        if bool(list(comments_that_run(block))) != runs:
+            yield f"{'not ' if runs else ''}found: {block!r}"
 
 
 def main() -> int:
@@ -148,6 +178,7 @@ def main() -> int:
         "examples": examples(),
         "links": links(),
         "index": index(),
+        "terminals": terminals(),
     })
 
 

@@ -78,6 +78,19 @@ class DeadEnds(harness.SteadyCase):
         follow("move-leader b")
         mesh.until_leads(b)
 
+    def test_slips_with_a_pause_are_answered_with_what_was_meant(self):
+        a, = mesh = self.mesh("a")
+        service = mesh.job("indexer").run_on(a)
+        first = service.working()
+        refusal = a.cli("pause", "indexer", "1h", status=1).err
+        self.assertNotIn("--force", refusal)
+        a.cli("pause", "indexer", *refusal.partition(" write ")[2].split())
+        self.assertEqual([pause["name"] for pause in a.status()["pauses"]], ["indexer"])
+        a.run(*command_in(a.cli("unpause", "indexer", status=2).err)[:-1], "indexer")
+        service.working(after=first)
+        self.assertIn("--force", a.cli("pause", "importer", status=1).err)
+        self.assertNotIn("did you mean", a.cli("unforget", "indexer", status=2).err)
+
     def test_a_dead_socket_does_not_hide_a_directory_that_is_closed(self):
         user = NewUser(self)
         user.variables["XDG_RUNTIME_DIR"] = str(user.home)

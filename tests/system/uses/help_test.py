@@ -38,6 +38,7 @@ class Help(harness.TestCase):
             with self.subTest(example):
                 run("bash", "-n", input=example)
                 self.assertNotRegex(example.replace("\\\n", ""), r"(?m)^ *-")
+                self.assertNotRegex(example, r"\s#", "an interactive zsh knows no comments")
 
     def test_the_completion_offers_each_subcommand_and_option(self):
         for command, text in helps().items():

@@ -51,7 +51,7 @@ def tell(first: harness.Process, second: harness.Process, adapt: Callable[[str],
     print(adapt(EXPORT + SUBSCRIBE), "exit", file=second.stdin, flush=True)
     until(lambda: leaders_in(second.output()) or second.poll() is not None, "the subscriber names a leader", 180)
     assert second.poll() is None, second.output()
-    assert "default" in run(WATCH.partition("#")[0] + "--count 1")
+    assert "default" in run(WATCH.strip() + " --count 1")
 
     kill = run(KILL)
     assert re.search(rf"(?s)kill \w+\n.* leads.*, token .*{SHOWN.splitlines()[-1]}", kill), kill
