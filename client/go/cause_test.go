@@ -6,16 +6,12 @@ import (
 	"time"
 )
 
-func logOf(isJob bool) (logged string) {
-	story := []struct {
-		second        time.Duration
-		event, reason string
-	}{
-		{0, "joined", ""}, {1, "pending", "no_majority"}, {2, "pending", "drained"}, {59, "alive", ""},
-		{60, "alive", ""}, {61, "alive", ""}, {62, "pending", "of_a_later_version"}, {63, "pending", "not_leading"},
-		{64, "pending", "drained"}, {65, "granted", ""}, {66, "pending", "held"},
-	}
-	c := cause{isJob: isJob}
+type storyLine struct {
+	second        time.Duration
+	event, reason string
+}
+
+func logOf(c *cause, story []storyLine) (logged string) {
 	for _, line := range story {
 		c.logf = func(format string, values ...any) {
 			logged += fmt.Sprintf("%d %s\n", line.second, fmt.Sprintf(format, values...))
@@ -26,13 +22,28 @@ func logOf(isJob bool) (logged string) {
 }
 
 func TestACauseIsLoggedAfterAMinuteAndWhenItChangesButNotByAJob(t *testing.T) {
+	story := []storyLine{
+		{0, "joined", ""}, {1, "pending", "no_majority"}, {2, "pending", "drained"}, {59, "alive", ""},
+		{60, "alive", ""}, {61, "alive", ""}, {62, "pending", "of_a_later_version"}, {63, "pending", "not_leading"},
+		{64, "pending", "drained"}, {65, "granted", ""}, {66, "pending", "held"},
+	}
 	const wanted = `60 waiting to lead: drained
 62 waiting to lead: of_a_later_version
 63 the cause of the wait has ended
 64 waiting to lead: drained
 65 the cause of the wait has ended
 `
-	if ofService, ofJob := logOf(false), logOf(true); ofService != wanted || ofJob != "" {
+	if ofService, ofJob := logOf(&cause{}, story), logOf(&cause{isJob: true}, story); ofService != wanted || ofJob != "" {
 		t.Errorf("a service has logged %q, and a job %q", ofService, ofJob)
+	}
+}
+
+func TestNoCauseIsLoggedInTheFirstFiveSecondsOfAStream(t *testing.T) {
+	story := []storyLine{
+		{100, "joined", ""}, {100, "pending", "no_majority"}, {104, "pending", "drained"}, {105, "alive", ""},
+	}
+	ofService, ofLock := logOf(&cause{}, story), logOf(&cause{isLock: true}, story)
+	if ofService != "105 waiting to lead: drained\n" || ofLock != "105 waiting for the lock: drained\n" {
+		t.Errorf("a service has logged %q, and a lock %q", ofService, ofLock)
 	}
 }

@@ -111,7 +111,7 @@ func (e Election) open(socket string, query url.Values, metadata []byte, waitsSi
 	s.secret.Store("")
 	wishes, wantsSlot, wantsShards := query.Encode(), query.Has("once_per"), query.Has("shards")
 	wantsLock := query.Has("lock")
-	s.cause = cause{isJob: wantsSlot, waitsSince: waitsSince, logf: e.logf}
+	s.cause = cause{isJob: wantsSlot, isLock: wantsLock, waitsSince: waitsSince, logf: e.logf}
 	s.joining, s.endJoining = context.WithTimeout(ctx, longestJoin)
 	go func() {
 		defer close(s.events)

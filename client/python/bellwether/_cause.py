@@ -9,6 +9,7 @@ from bellwether import _platform
 from bellwether._leadership import log
 
 QUIET = 60.0  # Seconds. Most causes pass sooner, as at the start of a mesh.
+QUIET_AFTER_JOIN = 5.0  # A daemon that has just started has not heard its peers yet.
 
 
 class Cause:
@@ -18,7 +19,7 @@ class Cause:
         self.text = ""  # Empty if the daemon names nothing that is wrong.
         self._election = election
         self._is_job = is_job
-        self._waits_since = waits_since
+        self._quiet_until = waits_since + QUIET
         self._goal = "for the lock" if is_lock else "to lead"
         self._logged = ""
 
@@ -27,8 +28,10 @@ class Cause:
             self.text = heard["text"] if self._is_job or heard["reason"] not in ("not_leading", "held") else ""
         elif heard["event"] == "granted":
             self.text = ""
+        elif heard["event"] == "joined":
+            self._quiet_until = max(self._quiet_until, _platform.now() + QUIET_AFTER_JOIN)
         # A job is silent until it gives up, because cron mails each line.
-        if self.text != self._logged and not self._is_job and _platform.now() >= self._waits_since + QUIET:
+        if self.text != self._logged and not self._is_job and _platform.now() >= self._quiet_until:
             self._logged = self.text
             log.warning("%s: %s", self._election,
                         f"waiting {self._goal}: {self.text}" if self.text else "the cause of the wait has ended")

@@ -215,6 +215,15 @@ class CauseTest(_Case):
                 cause.hear({"event": event, "reason": reason, "text": reason})
             self.assertEqual(logged, wanted)
 
+    def test_none_is_logged_in_the_first_five_seconds_of_a_stream(self):
+        story = [(100, "joined", ""), (100, "pending", "no_majority"), (104, "pending", "drained"), (105, "alive", "")]
+        self.patch(_platform, "now", lambda: self.now)
+        self.patch(_lead.log, "warning", lambda _, election, text: logged.append((self.now, text)))
+        cause, logged = Cause("jobs", False, 0), []
+        for self.now, event, reason in story:
+            cause.hear({"event": event, "reason": reason, "text": reason})
+        self.assertEqual(logged, [(105, "waiting to lead: drained")])
+
 
 if __name__ == "__main__":
     unittest.main()

@@ -41,6 +41,10 @@ abstract class Candidacy extends Routine {
         return false;
     }
 
+    boolean isLock() {
+        return false;
+    }
+
     /** Whether this session has promised that, and the daemon offers it. */
     final boolean takesReports() {
         return hasPromised && session != null && session.offersReports();
@@ -73,7 +77,7 @@ abstract class Candidacy extends Routine {
 
     final void open(String query, long waitsSince) {
         breach = null;
-        cause = new Cause(isJob(), waitsSince, text -> log(Level.WARNING, text, null));
+        cause = new Cause(isJob(), isLock(), waitsSince, text -> log(Level.WARNING, text, null));
         hasSaidGrace = grace.nanos() > 0 && !omitsGrace;
         hasPromised = !isJob() && !omitsPromises;
         omitsGrace = false;

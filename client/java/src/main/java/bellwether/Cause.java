@@ -6,18 +6,21 @@ import java.util.function.Consumer;
 /** Why a process does not lead yet. It follows the lines of one stream, which has one every second. */
 final class Cause {
     private static final long QUIET = 60_000_000_000L; // Nanoseconds. Most causes pass sooner, as at a mesh's start.
+    private static final long QUIET_AFTER_JOIN = 5_000_000_000L; // A new daemon has not heard its peers yet.
     private static final Set<String> ORDINARY = Set.of("not_leading", "held");
 
     private final boolean isJob;
-    private final long waitsSince;
+    private final String goal;
     private final Consumer<String> log;
+    private long quietUntil;
     private String text = "the daemon does not answer";
     private String logged = "";
 
-    Cause(boolean isJob, long waitsSince, Consumer<String> log) {
+    Cause(boolean isJob, boolean isLock, long waitsSince, Consumer<String> log) {
         this.isJob = isJob;
-        this.waitsSince = waitsSince;
+        this.goal = isLock ? "for the lock" : "to lead";
         this.log = log;
+        this.quietUntil = waitsSince + QUIET;
     }
 
     /** Empty if the daemon names nothing that is wrong. */
@@ -30,9 +33,10 @@ final class Cause {
         boolean namesCause = isJob || !ORDINARY.contains(line.text("reason"));
         if (event.equals("pending")) text = namesCause ? line.text("text") : "";
         if (event.equals("joined") || event.equals("granted")) text = "";
+        if (event.equals("joined")) quietUntil = now + Math.max(quietUntil - now, QUIET_AFTER_JOIN);
         // A job is silent until it gives up, because cron mails each line.
-        if (event.equals("lost") || text.equals(logged) || isJob || now - waitsSince < QUIET) return;
+        if (event.equals("lost") || text.equals(logged) || isJob || now - quietUntil < 0) return;
         logged = text;
-        log.accept(text.isEmpty() ? "the cause of the wait has ended" : "waiting to lead: " + text);
+        log.accept(text.isEmpty() ? "the cause of the wait has ended" : "waiting " + goal + ": " + text);
     }
 }

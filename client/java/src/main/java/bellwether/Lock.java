@@ -117,6 +117,11 @@ final class Lock<T> extends Reporting {
     }
 
     @Override
+    boolean isLock() {
+        return true;
+    }
+
+    @Override
     String query() {
         return "&lock=1";
     }
