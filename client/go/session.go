@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	longestShortage = 5 * time.Second // The report of a job's end waits so long at most for a free descriptor.
+	longestShortage = 5 * time.Second // The end of a job or a lock waits so long at most for a free descriptor.
 	longestJoin     = time.Second     // A call that gives up waits so long at most for the secret of its last report.
 )
 
@@ -101,6 +101,7 @@ type session struct {
 	takesReports atomic.Bool // This process has promised them, and the daemon offers them.
 	slot         int64
 	token        uint64 // The newest: the daemon grants another one if the work is slow to stop.
+	isLock       bool
 	isLost       bool
 	isStuck      bool // The work was, and follow has told the daemon.
 }
@@ -111,6 +112,7 @@ func (e Election) open(socket string, query url.Values, metadata []byte, waitsSi
 	s.secret.Store("")
 	wishes, wantsSlot, wantsShards := query.Encode(), query.Has("once_per"), query.Has("shards")
 	wantsLock := query.Has("lock")
+	s.isLock = wantsLock
 	s.cause = cause{isJob: wantsSlot, isLock: wantsLock, waitsSince: waitsSince, logf: e.logf}
 	s.joining, s.endJoining = context.WithTimeout(ctx, longestJoin)
 	go func() {
@@ -344,16 +346,16 @@ func (s *session) decline(isCleanStop bool) (isFree bool) {
 // passed.
 func (s *session) report(what string, token uint64, query url.Values) (isAccepted bool) {
 	query.Set("token", fmt.Sprint(token))
-	return s.tell(what, query, what == "stopped" && s.slot != 0)
+	return s.tell(what, query, what == "stopped" && (s.slot != 0 || s.isLock))
 }
 
-// tell repeats the end of a job while the process lacks a descriptor, because its result would be lost for good.
-func (s *session) tell(what string, query url.Values, endsJob bool) (isAccepted bool) {
+// tell repeats the end of a job or a lock while the process lacks a descriptor, because the call fails without it.
+func (s *session) tell(what string, query url.Values, isNeeded bool) (isAccepted bool) {
 	giveUpAt := platform.Now() + longestShortage
 	for {
 		err := s.post("/"+what, query)
 		lacksDescriptor := errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE)
-		if !endsJob || !lacksDescriptor || platform.Now() >= giveUpAt {
+		if !isNeeded || !lacksDescriptor || platform.Now() >= giveUpAt {
 			return err == nil
 		}
 		s.skipEvents(retryAfter)

@@ -7,7 +7,7 @@ import java.util.concurrent.Executor;
 
 /** A candidacy whose sessions each serve one leadership. */
 abstract class Single extends Candidacy {
-    /** The report of a job's end waits so many nanoseconds at most for a free descriptor. */
+    /** The last report of a job or a lock waits so many nanoseconds at most for a free descriptor. */
     private static final long LONGEST_SHORTAGE = 5_000_000_000L;
 
     volatile Term term;
@@ -118,16 +118,16 @@ abstract class Single extends Candidacy {
         return tell(what, "&token=" + token + fields + (term == null ? "" : term.overrun(token)));
     }
 
-    // The result of a job would be lost for good, so that is repeated while the process lacks a descriptor.
+    // A job or a lock fails without its last report, so that is repeated while the process lacks a descriptor.
     private boolean tell(String what, String fields) {
-        boolean endsJob = what.equals("/stopped") && slot != 0 && token != 0;
+        boolean isNeeded = what.equals("/stopped") && (slot != 0 || isLock()) && token != 0;
         long start = System.nanoTime();
         while (true) {
             try {
                 return session.post(what, fields);
             } catch (Connection.NoDescriptor e) {
                 long failedAt = System.nanoTime();
-                if (!endsJob || failedAt - start >= LONGEST_SHORTAGE) return false;
+                if (!isNeeded || failedAt - start >= LONGEST_SHORTAGE) return false;
                 until(now -> now.monotonic() - failedAt >= RETRY_AFTER);
             } catch (IOException e) {
                 return false;
