@@ -43,7 +43,7 @@ function legend({ isLive, away }, { isSet, owners, gaps, led }, view) {
   const outlasts = (gone) => led.some(({ node, from, until }) =>
     node === gone.node && from < gone.from && until > gone.from + 20 * millisecond);
   const pale = svg('g', {}, box('leads', 12), box('believed', 12));
-  if (away.some(outlasts)) marks.push([pale, 'is gone, but still counts as the leader']);
+  if (away.some(outlasts)) marks.push([pale, 'is out of reach, but still counts as the leader']);
   if (gaps.some(({ kind }) => kind === 'two')) marks.push([box('two', 16), 'two leaders']);
   const dot = svg('circle', { class: 'told', cx: 10, cy: 8, r: 4 });
   if (view.told?.length > 0) marks.push([dot, isLive ? 'votes for the new leader' : 'learns of the new leader']);
