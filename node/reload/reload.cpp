@@ -147,6 +147,9 @@ void Reload::describe_changes(Reading& reading) const {
     reading.after_restart = first_of(differences(reading.next, reading.file));
     if (!reading.after_restart.empty()) {
         lines.push_back(fmt::format("in effect after a restart: {}", fmt::join(reading.after_restart, ", ")));
+        // A setting that the file warns of would take effect with that restart, and might end a service.
+        for (const ConfigError& warning : reading.file.warnings)
+            lines.push_back("warning: " + to_line(running_.file, warning));
     }
     if (lines.empty()) lines.push_back(nothing_has_changed(running_.file));
 }

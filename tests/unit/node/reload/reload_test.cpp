@@ -129,6 +129,15 @@ TEST_F(AReload, TakesTheKeysAndTheSecretOfTheFile) {
     EXPECT_EQ(listed->size(), 1U);
 }
 
+TEST_F(AReload, PrintsTheWarningsOfTheFileBeforeItAdvisesARestart) {
+    Reload reload = started();
+    write(file_with({keys[0].public_key}) + "[elections.mailer]\nrequired = true\n");
+    const auto reply = outcome(reload);
+    EXPECT_TRUE(reply.done);
+    EXPECT_THAT(reply.text,
+                testing::ContainsRegex("after a restart: .*\nwarning: .*candidate = \"session\".*\n.*in this order"));
+}
+
 TEST_F(AReload, AppliesWhatItCanAndNamesWhatNeedsARestart) {
     Reload reload = started();
     write(mesh_file::replaced(file_with({keys[0].public_key}), "priority = 30", "priority = 29") +
