@@ -51,10 +51,11 @@ std::set<std::string> names_that_need_ipv4(const NodeConfig& node) {
 
 std::string warning_of_ipv6(const NodeConfig& node, const std::string& name,
                             const std::vector<std::string>& addresses) {
+    // On a host itself, its name may have addresses such as 127.0.1.1 or ::1, which say nothing of what its peers use.
+    std::vector<std::string> of_peers = addresses;
+    std::erase_if(of_peers, is_loopback);
     const auto is_ipv6 = [](const std::string& address) { return address.find(':') != std::string::npos; };
-    // Debian gives the name of a host the address 127.0.1.1 on that host, which its peers cannot use.
-    const auto reaches_ipv4 = [&](const std::string& address) { return !is_ipv6(address) && !is_loopback(address); };
-    if (std::ranges::none_of(addresses, is_ipv6) || std::ranges::any_of(addresses, reaches_ipv4)) return "";
+    if (of_peers.empty() || !std::ranges::all_of(of_peers, is_ipv6)) return "";
     const std::uint16_t port = node.bind ? node.bind->port : std::uint16_t{0};
     return "node.bind: the name " + quote(name) + " has only IPv6 addresses, but the node " + quote(node.name) +
            " listens only on IPv4, so other hosts cannot connect: write bind = " +

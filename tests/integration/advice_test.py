@@ -96,6 +96,11 @@ class Ipv6Names(_OwnEtc):
         mesh.give(mesh.file())
         return mesh
 
+    def test_a_name_that_its_own_host_lists_under_both_loopback_addresses_gets_no_warning(self):
+        a, _ = mesh = self.prepare(lambda own, mesh: f"127.0.0.1 {own}\n::1 {own}\n" + "".join(
+            f"fd00:77::9 {other}\n10.77.0.9 {other}\n" for other in mesh if other is not own))
+        self.assertNotIn("IPv6", "".join(a.cli("check", node.file).text for node in mesh))
+
     def test_check_and_the_daemon_name_the_bind_with_which_the_mesh_elects(self):
         a, b = mesh = self.prepare(lambda own, _: f"127.0.1.1 {own}\nfd00:77::1 a\nfd00:77::2 b\n")
         warning = r'the name "{}" has only IPv6 addresses.*write bind = "(.*?)"'
