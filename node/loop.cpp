@@ -117,8 +117,13 @@ void Loop::turn() {
     now_ = clock_now();
     time_of_day_ = time_of_day();
     const Duration pause = times_.begin_turn(due_, now_, time_worked());
-    if (3 * pause > setup_.params.lease) ++long_pauses_;
-    if (pause > Duration{}) parts_.station.see_pause(now_, pause);
+    if (pause > Duration{}) {
+        const bool risks_lease = 3 * pause > setup_.params.lease;
+        if (risks_lease) ++long_pauses_;
+        spdlog::log(risks_lease ? spdlog::level::warn : spdlog::level::debug,
+                    "paused for {} ms: this daemon did not run, or its host was suspended", pause / 1ms);
+        parts_.station.see_pause(now_, pause);
+    }
     take_local();
     serve_slow_request();
     parts_.station.take_news(*this);

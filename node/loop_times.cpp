@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <chrono>
 
-#include <spdlog/spdlog.h>
-
 namespace bellwether::node {
 
 using namespace std::chrono_literals;
@@ -35,8 +33,6 @@ Duration LoopTimes::begin_turn(Time due, Time now, Duration worked) {
     }
     ++pauses_;
     longest_pause_ = std::max(longest_pause_, late);
-    spdlog::warn("paused for {} ms: this daemon did not run, or its host was suspended",
-                 count_in<std::chrono::milliseconds>(late));
     return late;
 }
 

@@ -1,4 +1,4 @@
-// Measures how late the turns of the loop begin and how long they take, and logs when the daemon was paused: stopped,
+// Measures how late the turns of the loop begin and how long they take, and finds when the daemon was paused: stopped,
 // swapped out or suspended with its host.
 #pragma once
 
