@@ -215,7 +215,7 @@ void Attempt::on(const client::Joined& joined) {
     }
     has_joined_ = true;
     waits_for_ = {};
-    around_.wait_cause.note_join();
+    around_.wait_cause.note_join(client::now());
     named_guardian_ = named_command_ = std::nullopt;
     is_command_held_ = false;
 }

@@ -19,7 +19,7 @@ public:
 
     // A pause is said at once, unless `run` prints only failures.
     void hear(const client::Waiting& waiting, bool is_quiet);
-    void note_join() { cause_ = line_ = ""; }  // The daemon tells a new session the cause again.
+    void note_join(protocol::Time now);
     void end() { cause_ = line_ = said_ = ""; }  // The command may start, or the daemon is gone.
 
     [[nodiscard]] const std::string& text() const { return cause_; }  // "" if the daemon has named none.

@@ -47,6 +47,17 @@ class AfterAMinute(harness.SteadyCase):
             waiter.until_says("this host reaches no majority of the voters; waiting")
             self.assertEqual(waiter.output().count("; waiting"), 2, waiter.output())
 
+    def test_a_standby_logs_no_lack_of_a_majority_while_its_daemon_restarts(self):
+        a, b, _ = mesh = self.mesh(lease=3)
+        service = mesh.job("web").run_on(a)
+        service.working()
+        standby = service.run_on(b).runs["b"]
+        holds(lambda: "; waiting" not in standby.output(), "the standby is silent", 62, 1)
+        for _ in range(3):
+            b.restart()
+            b.until_ready()
+        self.assertNotIn("majority", standby.output())
+
 
 class Waiters(harness.TestCase):
     def suspend_over_the_grant(self, *options):
