@@ -8,6 +8,7 @@
 #include <fmt/format.h>
 #include <sys/random.h>
 
+#include "node/config/config_error.hpp"
 #include "node/os/clock.hpp"
 #include "protocol/base/shards.hpp"
 
@@ -45,6 +46,13 @@ std::optional<session::Once> in_time_of_this_host(std::optional<session::Once> o
     if (once && !once->time) once->time = time_of_day();
     if (once && !once->utc_offset) once->utc_offset = utc_offset_at(*once->time);
     return once;
+}
+
+// A text may quote the reason of a pause or the output of a check, and programs log it as it comes.
+session::FromNode with_printable_text(session::FromNode message) {
+    if (auto* pending = std::get_if<session::Pending>(&message)) pending->text = printable(pending->text);
+    if (auto* refused = std::get_if<session::Refused>(&message)) refused->text = printable(refused->text);
+    return message;
 }
 
 }  // namespace
@@ -331,7 +339,7 @@ void SessionRegistry::perform(const protocol::TellSession& tell) {
         gathered_[*found->second.bundle][tell.session] = *extended;
         return;
     }
-    tell_(caller, tell.message);
+    tell_(caller, with_printable_text(tell.message));
     if (std::holds_alternative<session::Refused>(tell.message)) {
         of_caller_.erase(caller);
         found->second.caller.reset();

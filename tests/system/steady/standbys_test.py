@@ -85,6 +85,13 @@ class Causes(harness.SteadyCase):
         c.stop()
         until(lambda: "--wait: this host reaches no majority of the voters" in self.gives_up(a))
 
+    def test_a_cause_spells_out_control_characters(self):
+        a, = self.mesh("a")
+        a.cli("pause", "mailer", "--force", "--reason", "deploy\nERROR \x1b[31m")
+        said = a.run(harness.PYTHON, "-B", "-c", "import bellwether; bellwether.lead('mailer', timeout=2).__enter__()",
+                     env={"PYTHONPATH": str(harness.ROOT / "client/python")}, status=1).err
+        self.assertIn(r"deploy\x0aERROR \x1b[31m", said.splitlines()[-1])
+
     def gives_up(self, node, *options):
         return node.run(*RUN, "--wait", "2s", *options, "--", "true", status=124).err
 
