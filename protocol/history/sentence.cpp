@@ -66,7 +66,8 @@ std::string cause(const Change& change, const Circumstances& circumstances) {
         case Cause::removed: return node + " was removed from the voters";
         case Cause::preempted: {
             // For a shard, hosts of the same priority take turns (20.1).
-            const std::string better = change.leader.empty() ? "another node" : change.leader;
+            // After a hand-over that failed, the leader is the same as before, and not the host that asked.
+            const std::string better = change.leader.empty() || change.leader == node ? "another node" : change.leader;
             return change.shards == 0 ? better + " has the higher priority"
                                       : "the shards are spread over the hosts, and " + better + " gets its share";
         }

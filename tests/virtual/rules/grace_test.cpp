@@ -144,6 +144,14 @@ TEST_F(Grace, WorkThatOutlastsAShutdownIsNotSaidToBeKilled) {
     for (const Id node : {Id{1}, Id{2}}) EXPECT_EQ(recorders.newest_account(node).overrun, Overrun::ran_on);
 }
 
+TEST_F(Grace, APreemptionThatFailsDoesNotSayThatTheLeaderHasTheHigherPriority) {
+    cluster.elapse_until(acts(cluster.campaign(1, {.stops_after = std::nullopt})));
+    (void)cluster.campaign(3);
+    cluster.elapse(14s);
+    EXPECT_THAT(recorders.newest(1).sentence,
+                HasSubstr("n1 still leads after a hand-over that failed: another node has the higher priority"));
+}
+
 TEST_F(Grace, WorkThatMakesAHandOverFailIsOnRecordAndCountsOnce) {
     lead({.stops_after = std::nullopt});
     EXPECT_FALSE(outcome_of(cluster.drain(3)).done);
