@@ -79,8 +79,8 @@ std::string DevNode::welcome() const {
         first_step = fmt::format("  export BELLWETHER_RUN_DIR={}\n", bases().run.string());
         break;
     }
-    return text + "Try in other terminals:\n\n" + first_step +
-           "  bellwether run --election jobs -- sh -c 'echo leading; sleep 600'   # in two; then stop the first\n"
+    return text + "Try in other terminals. Start `run` in two of them, and then stop the first:\n\n" + first_step +
+           "  bellwether run --election jobs -- sh -c 'echo leading; sleep 600'\n"
            "  bellwether status\n\n";
 }
 

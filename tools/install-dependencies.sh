@@ -43,6 +43,7 @@ gate_packages=(
     clang-16 clang-format-16 clang-tidy-16 libclang-rt-16-dev  # Versions differ in their results.
     flake8 mypy shellcheck                                     # For Python and shell scripts.
     python3-z3                                                 # Checks the proof.
+    zsh                                                        # Runs the blocks that users paste.
     checkstyle eslint node-typescript                          # For Java and JavaScript.
     python3-pip python3-setuptools python3-venv python3-wheel  # Install the Python package.
     default-jdk-headless golang-go jq nodejs                   # Run the clients and examples.
