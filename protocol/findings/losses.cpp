@@ -182,8 +182,8 @@ std::vector<Change> losses_to_keep(const std::vector<Change>& changes, const std
         all.push_back(&change);
     }
     for (const Change& change : kept) {
-        const bool is_outdated =
-            told.contains(end_of(change)) || (is_only_presumed(change) && let_go.contains(end_of(change)));
+        const bool is_guess = is_only_presumed(change) || is_by_silent_worker(change);
+        const bool is_outdated = told.contains(end_of(change)) || (is_guess && let_go.contains(end_of(change)));
         if (!is_outdated) all.push_back(&change);
     }
     std::erase_if(all, [&](const Change* change) {

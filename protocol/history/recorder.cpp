@@ -39,10 +39,7 @@ Recorder::Recorder(const Setup& setup, Past past) : past_{std::move(past)}, sess
 
 void Recorder::see(Time now, const Event& event) {
     if (const auto* received = std::get_if<Received>(&event)) {
-        if (const auto* of_worker = std::get_if<WorkerHeartbeat>(&received->message)) {
-            for (const WorkEnd& end : of_worker->ends) hear_end_of_work(now, end);
-            for (const ElectionView& view : of_worker->heartbeat.elections) hear_of_outage(now, *of_worker, view);
-        }
+        if (const auto* of_worker = std::get_if<WorkerHeartbeat>(&received->message)) hear_worker(now, *of_worker);
         const auto* heartbeat = std::get_if<Heartbeat>(&received->message);
         const auto voter = voters_.find(received->from);
         if (heartbeat == nullptr || voter == voters_.end()) return;

@@ -154,6 +154,7 @@ private:
     void note_ballot(Time now, Track& track, Account::Ballot ballot);
 
     [[nodiscard]] bool means_worker(NodeId node) const { return node == worker_id && setup_.find(node) == nullptr; }
+    void hear_worker(Time now, const WorkerHeartbeat& message);
     void hear_end_of_work(Time now, const WorkEnd& end);
     void hear_of_outage(Time now, const WorkerHeartbeat& message, const ElectionView& view);
     void correct_takeover(Time now, Track& track);
@@ -176,6 +177,7 @@ private:
     Setup setup_;
     Past past_;  // Without its accounts, which are in the tracks.
     std::map<NodeId, Sight> voters_;  // The others, of the file and of the list.
+    std::map<Incarnation, Time> workers_heard_;  // When each was heard last.
     bool has_returned_ = false;
     Time ask_again_at_ = never;  // By then the voters that saw a leader go have written their accounts.
     Pause pause_;

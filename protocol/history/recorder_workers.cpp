@@ -20,6 +20,13 @@ void add_end(Account& account, const SessionWitness::End& end) {
 
 }  // namespace
 
+void Recorder::hear_worker(Time now, const WorkerHeartbeat& message) {
+    if (workers_heard_.insert_or_assign(message.heartbeat.incarnation, now).second)
+        std::erase_if(workers_heard_, [&](const auto& heard) { return heard.second + setup_.params.lease < now; });
+    for (const WorkEnd& end : message.ends) hear_end_of_work(now, end);
+    for (const ElectionView& view : message.heartbeat.elections) hear_of_outage(now, message, view);
+}
+
 // A worker repeats it for a while. It may come after another voter has said that the worker let go.
 void Recorder::hear_end_of_work(Time now, const WorkEnd& end) {
     const auto found = tracks_.find(end.election);
@@ -92,6 +99,11 @@ std::string Recorder::name_of_worker(const Announce& announce, const Track& trac
 
 void Recorder::lose_worker(Time now, const Announcement& said, Track& track) const {
     Loss& loss = *track.loss;
+    // A voter that lags reads of the next leader before it reads that this worker has let go. The other voters know.
+    const auto heard = workers_heard_.find(track.life);
+    const bool is_overtaken =
+        said.leader_id != nobody && heard != workers_heard_.end() && now < heard->second + setup_.params.lease / 2;
+    const bool may_hide_lease = has_just_paused(now) && pause_.span >= setup_.params.lease / 2;
     if (track.outage) {
         loss.account.cause = Cause::cut_off;
         loss.last_sign = now;
@@ -103,7 +115,7 @@ void Recorder::lose_worker(Time now, const Announcement& said, Track& track) con
         const bool is_reported = track.work_end && track.work_end->first == track.token;
         if (wish == Cause::session_ended && is_reported) add_end(loss.account, track.work_end->second);
         if (wish == Cause::session_ended) loss.account.absent = absent(now);  // Its lease may have lacked them.
-    } else if (!has_just_paused(now) || pause_.span < setup_.params.lease / 2) {  // That hides no whole lease.
+    } else if (!is_overtaken && !may_hide_lease) {
         loss.account.cause = Cause::silent;
         loss.account.absent = absent(now);
         loss.last_sign = now - setup_.params.lease;  // The promises to it have just run out.

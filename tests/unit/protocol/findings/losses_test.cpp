@@ -107,6 +107,15 @@ TEST(RecentLosses, AreKeptForEachElectionHoweverManyFollow) {
     EXPECT_TRUE(losses_to_keep({}, kept, 3'600'000).empty());
 }
 
+TEST(RecentLosses, LeaveOutAWorkerOfWhichOtherVotersKnowThatItHasLetGo) {
+    Change change{.leader = "two", .previous_term = {1}, .unix_ms = 1000, .cause = Cause::silent};
+    change.was_worker = true;
+    const auto kept = losses_to_keep({change}, {}, 1000);
+    ASSERT_EQ(kept.size(), 1U);
+    change.cause = Cause::session_ended;
+    EXPECT_TRUE(losses_to_keep({change}, kept, 1000).empty());
+}
+
 // Twelve required shards, and the failures of some.
 class FailingShards : public ::testing::Test {
 protected:
