@@ -18,6 +18,7 @@
 #include "node/os/clock.hpp"
 #include "protocol/base/params.hpp"
 #include "protocol/base/shards.hpp"
+#include "protocol/step/ending.hpp"
 
 namespace bellwether::node {
 
@@ -65,6 +66,13 @@ std::variant<Seats::Outcome, Mistake> outcome_of(const HttpRequest& request) {
         outcome.killed_after = std::chrono::milliseconds{*after};
         outcome.overrun = overrun;
     }
+    return outcome;
+}
+
+// The work under a lock has raised its error to its caller, so the mesh has no failure to report.
+Seats::Outcome as_told_to_mesh(Seats::Outcome outcome, const session::Campaign& campaign) {
+    if (campaign.is_lock && outcome.status && !outcome.is_stuck && protocol::concerns_only_caller(*outcome.status))
+        outcome.status = 0;
     return outcome;
 }
 
@@ -177,7 +185,8 @@ HttpServer::Answer HttpSessions::end(const HttpRequest& request, const ElectionN
     if (const auto* refusal = std::get_if<HttpReply>(&found)) return *refusal;
     const auto& [lead, place, token] = std::get<Holder>(found);
     if (lead.seats.campaign().once) return error(400, "bad_request", "a scheduled job reports its end with /stopped");
-    registry_.hear(lead.key + place, lead.process, end_of_run(request, token, outcome));
+    const Seats::Outcome told = as_told_to_mesh(outcome, lead.seats.campaign());
+    registry_.hear(lead.key + place, lead.process, end_of_run(request, token, told));
     return HttpReply{.text = ended_line(token)};
 }
 
@@ -210,6 +219,7 @@ HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const Election
         registry_.hear(lead.key + place, lead.process, Hearsay{token});
         return HttpReply{.text = hearsay_line(token)};
     }
+    told = as_told_to_mesh(told, lead.seats.campaign());
     if (const EndOfRun run = end_of_run(request, token, told); run.is_unasked && !lead.seats.campaign().once) {
         registry_.hear(lead.key + place, lead.process, run);
         told.status.reset();  // In a resignation, that status would be a clean stop.

@@ -58,6 +58,7 @@ struct LineWriter {
         ordered_json line{{"event", "joined"}, {"session", joined.session}, {"secret", secret}};
         if (joined.slot) line["slot"] = joined.slot->time_since_epoch().count();
         if (joined.shards != 0) line["shards"] = joined.shards;
+        if (joined.is_lock) line["lock"] = true;
         line["reports"] = true;
         line["unused"] = true;
         return line;
@@ -134,6 +135,18 @@ std::optional<std::string> read_once(const Query& query, session::Once& once) {
         if (!wait) return "wait_ms must be whole milliseconds";
         once.wait = std::chrono::milliseconds{*wait};
     }
+    return std::nullopt;
+}
+
+// All calls have the lowest priority that leads, so that none preempts the holder.
+std::optional<std::string> read_lock(const Query& query, session::Campaign& campaign) {
+    if (query.at("lock") != "1") return "write lock=1, or leave it out";
+    if (query.contains("once_per") || query.contains("shards"))
+        return "a lock is no scheduled job and has no shards: leave out lock=1, or once_per and shards";
+    if (query.contains("priority") && query.at("priority") != "1")
+        return "lock=1 gives each call the priority 1: leave out priority";
+    campaign.is_lock = true;
+    campaign.priority = protocol::Priority{1};
     return std::nullopt;
 }
 
@@ -226,6 +239,8 @@ std::variant<session::Campaign, Mistake> read_campaign(const Query& query, std::
             if (campaign.once) return Mistake{"a scheduled job always reports its start and its end: leave out " + key};
             if (value != "1") return Mistake{"write " + key + "=1, or leave it out"};
             (key == "reports_start" ? campaign.reports_start : campaign.reports_end) = true;
+        } else if (key == "lock") {
+            if (auto error = read_lock(query, campaign)) return Mistake{*error};
         } else if (key == "grace_ms") {
             const auto grace = read_number(value, 0, protocol::max_hold / std::chrono::milliseconds{1});
             if (!grace) return Mistake{"grace_ms must be whole milliseconds, at most 24 h"};
@@ -240,7 +255,7 @@ std::variant<session::Campaign, Mistake> read_campaign(const Query& query, std::
             // The packages up to 0.3.0 look for the first two words.
             return Mistake{
                 "write ?priority= with a number from 0 to 1000, ?forks=1, ?once_per= with a duration, "
-                "?shards= with a count, ?grace_ms= with a number, ?reports_start=1, ?reports_end=1, or none",
+                "?shards= with a count, ?lock=1, ?grace_ms= with a number, ?reports_start=1, ?reports_end=1, or none",
                 key == "priority" || key == "forks" ? "bad_request" : "unknown_parameter"};
         }
     }

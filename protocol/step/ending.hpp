@@ -32,6 +32,13 @@ enum class Ending : std::uint8_t {
 // A person or a service manager has stopped the work.
 [[nodiscard]] bool is_clean_stop(const WorkEnd& end);
 
+// Under a lock, such an exit status is an answer to the caller and no failure, as that of `grep -q` is, or that of a
+// command before `| head`.
+[[nodiscard]] constexpr bool concerns_only_caller(int exit_status) {
+    constexpr int broken_pipe = 141;
+    return (exit_status > 0 && exit_status < 128) || exit_status == broken_pipe;
+}
+
 // Completes "its last run", for an end that is a failure.
 [[nodiscard]] std::string how_it_failed(const WorkEnd& end);
 

@@ -5,6 +5,7 @@
 
 #include "protocol/base/advice.hpp"
 #include "protocol/base/refusals.hpp"
+#include "protocol/step/ending.hpp"
 
 namespace bellwether::run {
 
@@ -12,12 +13,6 @@ namespace {
 
 // With this status the other nodes know that a person has stopped the work, and let this host lead again soon (11.14).
 constexpr std::uint8_t stopped_cleanly = 128 + SIGTERM;
-
-// Under a lock, such a status is an answer to the caller, as that of `grep -q` is, or of a command before `| head`.
-bool concerns_only_caller(int exit_status, protocol::session::Failure failure) {
-    const bool is_answer = (exit_status > 0 && exit_status < 128) || exit_status == 128 + SIGPIPE;
-    return is_answer && failure == protocol::session::Failure::none;
-}
 
 std::string nodes_stand(const protocol::session::Campaign& campaign) {
     const protocol::ElectionName& election = campaign.election;
@@ -57,7 +52,8 @@ void Seat::note_sign_of_life() {
 // A service that was told to end may give any status.
 void Seat::leave_after(int exit_status, protocol::session::Failure failure, bool was_told) {
     if (was_told && !is_call_) return leave(was_told);
-    if (plan_.campaign.is_lock && concerns_only_caller(exit_status, failure)) return leave(was_told);
+    const bool is_answer = failure == protocol::session::Failure::none && protocol::concerns_only_caller(exit_status);
+    if (plan_.campaign.is_lock && is_answer) return leave(was_told);
     wait_only_if_last(was_told);
     session_.ended(static_cast<std::uint8_t>(exit_status), failure);
 }

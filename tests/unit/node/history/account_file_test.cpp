@@ -1,8 +1,8 @@
 #include "node/history/account_file.hpp"
 
-#include <algorithm>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <fstream>
 
 #include "protocol/wire/codec.hpp"

@@ -34,6 +34,18 @@ TEST(ACampaignOverHttp, WithAnErrorIsAnsweredByWhatIsRight) {
     EXPECT_NE(error_in({}, "{\"a\":\"" + std::string(2000, 'x') + "\"}"), "");
 }
 
+TEST(ACampaignOverHttp, ForALockHasPriorityOneAndIsNoJobOrShard) {
+    const auto campaign = std::get<session::Campaign>(read_campaign({{"lock", "1"}, {"forks", "1"}}, ""));
+    EXPECT_TRUE(campaign.is_lock && campaign.forks);
+    EXPECT_EQ(campaign.priority, protocol::Priority{1});
+    EXPECT_EQ(error_in({{"lock", "1"}, {"priority", "1"}}, ""), "");
+    EXPECT_EQ(error_in({{"lock", "0"}}, ""), "write lock=1, or leave it out");
+    EXPECT_EQ(error_in({{"lock", "1"}, {"priority", "5"}}, ""),
+              "lock=1 gives each call the priority 1: leave out priority");
+    EXPECT_TRUE(error_in({{"lock", "1"}, {"shards", "4"}}, "").starts_with("a lock is no scheduled job"));
+    EXPECT_TRUE(error_in({{"lock", "1"}, {"once_per", "1d"}}, "").starts_with("a lock is no scheduled job"));
+}
+
 TEST(ACampaignOverHttp, TellsAnUnknownParameterFromAWrongValue) {
     EXPECT_EQ(std::get<Mistake>(read_campaign({{"prio", "1"}}, "")).code, "unknown_parameter");
     EXPECT_EQ(std::get<Mistake>(read_campaign({{"priority", "1001"}}, "")).code, "bad_request");
