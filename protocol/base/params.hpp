@@ -98,6 +98,7 @@ inline constexpr Duration idle_announcement = 1s;  // How often a node that does
 inline constexpr Duration unheard_announcement = 8s;  // The same for a shard of another host, while no process listens.
 inline constexpr Duration forget_after = 1h;  // An election in which nothing happened.
 inline constexpr Duration patience_of_shards = 2s;  // For the process of a better host (7.16).
+inline constexpr Duration turn_of_lock = 100ms;  // So long a host grants a lock while another host waits (19.19).
 inline constexpr Duration max_handover_backoff = 10min;
 inline constexpr unsigned failures_before_cooldown = 3;
 

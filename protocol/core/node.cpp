@@ -8,6 +8,7 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/core/lock_limits.hpp"
 #include "protocol/election/self_test.hpp"
 #include "protocol/host/identity.hpp"
 #include "protocol/msgpack/metadata.hpp"
@@ -218,6 +219,8 @@ void Node::join(SessionId id, const SessionJoin& wish) {
     } else if (!has_room_for_set(elections_, wish, host_.params().lease, limit)) {
         refuse("limit", "with " + amount(wish.shards, "more shard") + " this node would have more than its " +
                             text(limit) + " elections in use: use fewer names or shards, or a second mesh");
+    } else if (const std::string lack = wish.is_lock ? admit_lock(wish.election) : ""; !lack.empty()) {
+        refuse("limit", lack);
     } else if (Election* election = find_or_create(wish.election); election == nullptr) {
         refuse("limit", "this node has " + text(max_elections) + " elections in use, as many as it may");
     } else {
@@ -234,6 +237,17 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         refuse("bad_request", "the grace " + objection);
     }
     host_.end_session(id);
+}
+
+// Returns why the lock has to wait. If it need not, a new name is counted.
+std::string Node::admit_lock(const ElectionName& name) {
+    const bool is_new = !elections_.contains(name);
+    if (is_new && !may_begin_lock_name(lock_names_paid_at_, host_.now)) return too_many_new_lock_names();
+    const std::size_t free_sessions =
+        host_.is_worker() ? max_sessions_of_worker - sessions_without_shards() : max_sessions - host_.sessions.size();
+    std::string lack = lack_of_room_for_lock(elections_, name, free_sessions, host_.params().lease);
+    if (is_new && lack.empty()) lock_names_paid_at_ = after_new_lock_name(lock_names_paid_at_, host_.now);
+    return lack;
 }
 
 Election* Node::find_or_create(const ElectionName& name) {

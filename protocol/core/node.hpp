@@ -4,6 +4,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <string>
 #include <vector>
 
 #include "protocol/core/agenda.hpp"
@@ -49,6 +50,7 @@ struct NodeState {
     Rehearsal self_test_;
     Term forgotten_term_{};  // The highest one. It is on disk: in its record, until the floor has it.
     bool has_tables_without_room_ = false;  // Saves each step a look at all tables.
+    Time lock_names_paid_at_ = long_ago;  // From then on, the locks of this host have their whole burst of new names.
 };
 
 class Node : NodeState {
@@ -83,6 +85,7 @@ private:
     void on(const Inspected& inspected) { host_.report = inspected.report; }
 
     void join(SessionId id, const SessionJoin& wish);
+    [[nodiscard]] std::string admit_lock(const ElectionName& name);
 
     void hear(const Heartbeat& heartbeat, bool repeats_list = false);  // Then it has none, and means the last one.
     void create_elections(const Heartbeat& heartbeat);

@@ -202,7 +202,7 @@ void Election::drive_handover(Leader& leader) {
             leader.handover.reset();  // One stands again.
             return;
         }
-        handover.heir = others_.best_heir_without_wait(host_);
+        handover.heir = others_.best_heir_without_wait(host_, sessions_.was_lock() ? host_.self.node : nobody);
     }
     if (leader.may_be_believed(context())) {
         return;

@@ -373,6 +373,7 @@ Time next_session_deadline(const Host& host, const Sessions& sessions, const Lea
     const Holder* holder = sessions.holder();
     if (leader != nullptr && !leader->handover) {
         consider(leader->believed_until());  // Then the next one may be granted.
+        if (holder == nullptr && sessions.was_lock()) consider(leader->end_of_turn());
     }
     if (holder == nullptr) {
         return next;

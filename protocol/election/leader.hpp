@@ -40,6 +40,8 @@ struct Leader {
     std::uint32_t metadata_version{};
 
     [[nodiscard]] Token token() const { return token_of(term, holder); }
+    // From then on, this host passes a lock on if another host waits for it.
+    [[nodiscard]] Time end_of_turn() const { return won_at + turn_of_lock; }
     // A process of this host may act on a deadline until then.
     [[nodiscard]] Time believed_until() const { return shown_until.value_or(valid_until); }
     // 11.3. Whether a process of this host may still act on a deadline that it was shown. It asks to hide the last one

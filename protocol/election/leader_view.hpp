@@ -76,9 +76,18 @@ public:
     [[nodiscard]] Time next_deadline(Time now, Duration interval) const;
 
     [[nodiscard]] Token highest_claim() const { return highest_claim_; }
-    void note_claim(Token token) { highest_claim_ = std::max(highest_claim_, token); }
+    void note_claim(Token token) {
+        if (token > highest_claim_) lack_since_ = never;  // That leader may have let go before this node could see it.
+        highest_claim_ = std::max(highest_claim_, token);
+    }
     void note_parting(Reason why) { why_leader_left_ = why; }
     void recall_campaign(Term term) { told_term_ = term; }  // The last life of this node has logged that term.
+
+    // Whether a host wants to lead, and no leader is known. Only the status goes by that.
+    void note_lack(Time now, bool lacks_leader) { lack_since_ = lacks_leader ? std::min(lack_since_, now) : never; }
+    [[nodiscard]] std::optional<Duration> without_leader_for(Time now) const {
+        return lack_since_ == never ? std::nullopt : std::optional{now - lack_since_};
+    }
 
     [[nodiscard]] PauseWatch& pauses() { return pauses_; }
     [[nodiscard]] const PauseWatch& pauses() const { return pauses_; }
@@ -140,6 +149,7 @@ private:
     Token told_token_{};
     std::uint64_t leader_changes_ = 0;
     PauseWatch pauses_;
+    Time lack_since_ = never;
 
     friend struct Inspector;
 };

@@ -117,6 +117,14 @@ bool Others::is_any_standing(const Host& host) const {
     });
 }
 
+bool Others::is_any_waiting(const Host& host) const {
+    return std::ranges::any_of(nodes_, [&](const auto& entry) {
+        const auto& [id, node] = entry;
+        return (node.view.eligible != Eligible::no || node.view.remarks.hindered != Hindered::no) &&
+               (host.means_workers(id) || host.liveness.hears({id, node.incarnation}, host.now));
+    });
+}
+
 std::vector<std::pair<Eligible, Rank>> Others::candidates(const Host& host, bool nodes_stand, Time now) const {
     std::vector<std::pair<Eligible, Rank>> candidates;
     for (const auto& [id, node] : nodes_) {
@@ -163,15 +171,15 @@ NodeId Others::first_in_line(const Host& host) const {
     return first.node;
 }
 
-NodeId Others::best_heir_without_wait(const Host& host) const {
-    std::tuple<bool, bool, bool, Rank> best{};
+NodeId Others::best_heir_without_wait(const Host& host, NodeId last_turn) const {
+    std::tuple<bool, bool, bool, Priority, bool, NodeId> best{};
     for (const auto& [id, node] : nodes_) {
         if (is_able(host, id)) {
             best = std::max(best, {!is_paused(id, host.now), !node.view.remarks.keeps_failing,
-                                   !has_to_wait(id, host.now), Rank{node.view.priority, id}});
+                                   !has_to_wait(id, host.now), node.view.priority, id < last_turn, id});
         }
     }
-    return std::get<Rank>(best).node;
+    return std::get<NodeId>(best);
 }
 
 // Measured to the last two-way proof, not to now: a node that flaps just under the delay gets nothing.

@@ -67,6 +67,9 @@ public:
     [[nodiscard]] std::size_t better_ranked(const Host& host, Rank own) const;
     [[nodiscard]] bool is_any_standing(const Host& host) const;
 
+    // Whether a node that is heard, or a worker, wants to lead, even if something keeps it from that.
+    [[nodiscard]] bool is_any_waiting(const Host& host) const;
+
     // For the status: the nodes that are heard and may lead, in no order. `nodes_stand` says that the election needs no
     // session. A node that is not eligible is then listed as a last resort, unless it is drained, leaves, or has
     // priority 0.
@@ -79,7 +82,8 @@ public:
     // The eligible, linked node of the best rank, even if it is silent: its outage must not let the next node preempt.
     [[nodiscard]] NodeId first_in_line(const Host& host) const;
     // Like `best_heir`, but prefers a node that has no `Wait`. A node with a `pause` comes last of all.
-    [[nodiscard]] NodeId best_heir_without_wait(const Host& host) const;
+    // Among equal priorities, the ids below `last_turn` go first. So a lock goes round, and not between the best two.
+    [[nodiscard]] NodeId best_heir_without_wait(const Host& host, NodeId last_turn = nobody) const;
     // Whether the node has been linked and eligible for `preempt_delay`, measured up to the last heartbeat that it
     // acked.
     [[nodiscard]] bool was_well_long(const Host& host, NodeId node) const;

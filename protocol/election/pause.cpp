@@ -47,7 +47,8 @@ bool Election::is_bound_to_shard() const {
 void Election::tell_of_wait() {
     const bool is_so = is_paused();
     const std::vector<SessionId> ignorant = sessions_.note_pause(is_so);
-    const std::vector<SessionId> told = tell_wait_causes(context(), sessions_, is_drained());
+    const bool is_led_elsewhere = !is_leading() && known_leader().node != nobody;
+    const std::vector<SessionId> told = tell_wait_causes(context(), sessions_, is_drained(), is_led_elsewhere);
     for (const SessionId session : ignorant) {
         if (std::ranges::count(told, session) > 0) continue;  // After a resume, it still waits for another cause.
         const auto shard = split_shard_name(name_, own_count());

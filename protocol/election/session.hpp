@@ -30,6 +30,7 @@ enum class WaitCause : std::uint8_t {
     host_unfit,
     check_fails,
     other_count,
+    held,  // Nothing is wrong, but a try-lock over HTTP has no other way to learn that the lock is taken.
 };
 
 // A check that has not run yet is unsure too, but has no text.
@@ -126,6 +127,8 @@ public:
     [[nodiscard]] bool holds_lock() const { return has_living_holder() && holder_->session.is_lock; }
     [[nodiscard]] bool is_lock_in_front() const { return front() != nullptr && front()->is_lock; }
     [[nodiscard]] bool was_lock() const { return was_lock_; }  // The last grant went to a lock.
+    // The first session is a lock. If there is no session, the last grant went to one.
+    [[nodiscard]] bool were_last_for_lock() const { return speaker() != nullptr ? speaker()->is_lock : was_lock_; }
     [[nodiscard]] bool has_only_waiting_locks() const;
     void put_locks_first();
     // To the front; a holder that is there gets the new token in the place of its old one.

@@ -66,8 +66,11 @@ bool Election::has_work() const {
     if (is_last_choice && sessions_.holder() == nullptr && relief() != nobody) return false;
     if (sessions_.holder() != nullptr) return true;
     if (first->is_job) return !is_drained() && condition().health == Health::passes && preemptor() == nobody;
+    const auto& leader = std::get<Leader>(role_);
+    const bool follows_lock = leader.has_held && sessions_.was_lock();
+    // 19.19. A host with several callers always has one that waits, so it would keep the lock for ever.
+    if (follows_lock && host_.now >= leader.end_of_turn() && relief() != nobody) return false;
     // 19.17. A drain or a removal has waited for the last holder of a lock, and must not find the next one in its way.
-    const bool follows_lock = std::get<Leader>(role_).has_held && sessions_.was_lock();
     if (first->is_lock || follows_lock) return !is_drained() && (!leaves_voters() || relief() == nobody);
     return true;
 }

@@ -73,6 +73,11 @@ void Election::announce() {
     const KnownLeader known = known_leader();
     const bool is_work_paused = is_paused();
     leader_view_.pauses().see(host_, others_, known, is_work_paused);
+    const auto is_wanted = [&] {
+        return (!sessions_.empty() && !lock_awaits_undrain()) || has_applicants(context()) ||
+               others_.is_any_waiting(host_);
+    };
+    leader_view_.note_lack(host_.now, known.node == nobody && !is_work_paused && is_wanted());
     LeaderView::Own own{.role = role_name(), .term = voter_.term()};
     if (const auto* candidate = std::get_if<Candidate>(&role_)) {
         own.term = candidate->term;
@@ -209,7 +214,10 @@ Remarks Election::remarks() const {
                 .workers = relayed_,
                 .paused = host_.pause_of(name_),
                 .keeps_failing = first != nullptr && sessions_.repeated_failure() != Token{},
-                .holds_lock = sessions_.holds_lock()};
+                .holds_lock = sessions_.were_last_for_lock() && (is_leading() || !sessions_.empty())};
+    // A voter that relays the claim of a worker speaks for that worker, which other nodes may hear later or never.
+    if (const ElectionView* of_worker = is_bound_to(worker_id) && own.shards == 0 ? view_of_other_leader() : nullptr)
+        own.holds_lock = of_worker->remarks.holds_lock;
     if (is_leading() && handover_time() > settings_.handover_timeout) {
         own.handover_s = static_cast<std::uint32_t>(std::chrono::ceil<std::chrono::seconds>(handover_time()).count());
     }
@@ -281,8 +289,12 @@ ElectionStatus Election::status(Time now) const {
         status.unheard_leader = unheard.node;
         status.supporters = std::move(unheard.supporters);
     }
-    const ElectionView* of_leader = view_of_other_leader();
-    status.is_lock = sessions_.holds_lock() || (of_leader != nullptr && of_leader->remarks.holds_lock);
+    const auto says_lock = [](const ElectionView* view) { return view != nullptr && view->remarks.holds_lock; };
+    const OtherNode* teller = others_.find(known.told_by);
+    status.is_lock = is_leading()
+                         ? sessions_.were_last_for_lock()
+                         : says_lock(view_of_other_leader()) || (teller != nullptr && says_lock(&teller->view));
+    status.without_leader_for = leader_view_.without_leader_for(now);
     status.lock_awaits_undrain = lock_awaits_undrain();
     status.sessions = sessions_.size();
     if (const Holder* holder = sessions_.holder()) {

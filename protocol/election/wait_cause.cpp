@@ -33,6 +33,7 @@ session::Pending pending_for(const ElectionName& election, const Host& host, con
         case WaitCause::host_unfit: return {"check_fails", "the health check of this host " + words(host.condition)};
         case WaitCause::check_fails: return {"check_fails", "the check " + words(session.condition)};
         case WaitCause::other_count: return {"other_count", work + " is led with another count of shards"};
+        case WaitCause::held: return {"held", "another call holds the lock \"" + work + '"'};
         case WaitCause::none: break;
     }
     return {"not_leading", "nothing keeps this host from leading " + work + " any more"};
@@ -40,8 +41,11 @@ session::Pending pending_for(const ElectionName& election, const Host& host, con
 
 }  // namespace
 
-std::vector<SessionId> tell_wait_causes(const Context& context, Sessions& sessions, bool is_drained) {
+std::vector<SessionId> tell_wait_causes(const Context& context, Sessions& sessions, bool is_drained,
+                                        bool is_led_elsewhere) {
     Host& host = context.host;
+    // Only the next session hears when a lock is free. So a busy lock sends no line to the others at each hand-over.
+    const Session* next = is_led_elsewhere || sessions.holder() != nullptr ? nullptr : sessions.front();
     const WaitCause of_host = wait_cause_of_host(host, is_drained);
     // Thousands of sessions may wait, and nearly all have the count of the one before, so its rival is looked up once.
     std::optional<std::uint16_t> count;
@@ -53,7 +57,8 @@ std::vector<SessionId> tell_wait_causes(const Context& context, Sessions& sessio
             count = session.shards;
             has_rival = host.shard_counts.rival_of(context.election, session.shards, host.now).has_value();
         }
-        return has_rival ? WaitCause::other_count : WaitCause::none;
+        if (has_rival) return WaitCause::other_count;
+        return session.is_lock && session.is_of_package && &session != next ? WaitCause::held : WaitCause::none;
     };
     std::vector<SessionId> told;
     for (const Session* session : sessions.note_wait_causes(cause_of)) {

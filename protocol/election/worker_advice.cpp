@@ -6,6 +6,24 @@
 
 namespace bellwether::protocol {
 
+namespace {
+
+// 19.19. If one of the workers that are as eligible as `best` wants a lock, they take turns in the order of their
+// lives.
+Incarnation next_in_turn(const Reception::Queue& queue, const Applicant& best, Incarnation last_turn) {
+    bool is_lock = false;
+    std::pair<bool, Incarnation> next{};
+    for (const Applicant& worker : queue) {
+        if (worker.is_for_shard) continue;
+        if (!worker.is_heard || worker.eligible != best.eligible || worker.priority != best.priority) break;
+        is_lock |= worker.is_for_lock;
+        next = std::max(next, {worker.life < last_turn, worker.life});
+    }
+    return is_lock ? next.second : best.life;
+}
+
+}  // namespace
+
 // --- On a node ---
 
 Time Adviser::expect(Incarnation life, Duration hold) {
@@ -64,12 +82,16 @@ Incarnation Adviser::worker_to_advise(const Own& own) const {
         return is_free() ? said_.heir : Incarnation{};  // 21.16
     }
     ShardAdvice best = host.reception->spreads.advice(context_.election);
-    if (best.owner != Incarnation{} && is_bound_to(best.owner)) return best.life;
+    if (best.owner != Incarnation{} && is_bound_to(best.owner)) {
+        // Once the owner had let go, this voter would keep the shard from that worker. So it orders no such move.
+        return best.is_suspect && can_node_lead(own.eligible) ? Incarnation{} : best.life;
+    }
     if (!is_free() || host.now < own.heir_wait_until || keeps_workers_from_shard(own.eligible)) return {};
     if (best.life == Incarnation{}) {
         const auto first = std::ranges::find(queue, false, &Applicant::is_for_shard);
         if (first == queue.end() || !first->is_heard) return {};
-        best = {.life = first->life, .priority = first->eligible == Eligible::yes ? first->priority : Priority{}};
+        best = {.life = next_in_turn(queue, *first, facts_.voter.vote().incarnation),
+                .priority = first->eligible == Eligible::yes ? first->priority : Priority{}};
     }
     const Rank of_worker{best.priority, worker_id};
     const bool goes_first = own.eligible != Eligible::no && own.rank > of_worker;
@@ -81,11 +103,15 @@ bool Adviser::keeps_workers_from_shard(Eligible own) const {
     const Host& host = context_.host;
     const ShardAdvice planned = host.reception->spreads.advice(context_.election);
     if (planned.is_gathering || !planned.is_suspect) return planned.is_gathering;
-    const auto is_able_node = [&](const auto& node) {
-        return !host.means_workers(node.first) && facts_.others.is_able(host, node.first);
-    };
     const bool is_led_by_worker = said_.token != Token{} && !said_.has_let_go;
-    return !is_led_by_worker && (own == Eligible::yes || std::ranges::any_of(facts_.others.all(), is_able_node));
+    return !is_led_by_worker && can_node_lead(own);
+}
+
+bool Adviser::can_node_lead(Eligible own) const {
+    const auto is_able_node = [&](const auto& node) {
+        return !context_.host.means_workers(node.first) && facts_.others.is_able(context_.host, node.first);
+    };
+    return own == Eligible::yes || std::ranges::any_of(facts_.others.all(), is_able_node);
 }
 
 bool Adviser::is_bound_to(Incarnation life) const {

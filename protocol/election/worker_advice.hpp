@@ -48,6 +48,7 @@ public:
 private:
     [[nodiscard]] Incarnation worker_to_advise(const Own& own) const;
     [[nodiscard]] bool keeps_workers_from_shard(Eligible own) const;
+    [[nodiscard]] bool can_node_lead(Eligible own) const;  // This voter, or another one.
     [[nodiscard]] bool is_free() const { return facts_.voter.is_free() && facts_.voter.is_on_disk(context_.host); }
     [[nodiscard]] bool is_bound_to(Incarnation life) const;
 

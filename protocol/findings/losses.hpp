@@ -11,9 +11,6 @@ namespace bellwether::protocol {
 
 inline constexpr Duration loss_memory = 5min;
 
-// A hand-over or a restart that works is over sooner. A shard may wait 2 s for its first choice.
-inline constexpr Duration brief_gap = 4s;
-
 // All lists of changes begin with the newest. `unix_ms` is the time of day.
 
 // The losses among `changes`, and those of `kept` that `changes` do not tell anew. Of very many, each election keeps

@@ -93,7 +93,7 @@ struct Remarks {
     WorkerRemarks workers{};
     Paused paused{};  // By the records of the sender.
     bool keeps_failing{};  // The service has failed early twice in a row on its host (25.8).
-    bool holds_lock{};  // A process of the sender holds this election as a lock (19.17).
+    bool holds_lock{};  // The sender, or the worker that it supports, holds or wants a lock here (19.17).
 
     // A shard stands back only while a function that was given up still runs. That holds no lease.
     [[nodiscard]] bool has_hung_shard() const { return shards != 0 && stands_back; }

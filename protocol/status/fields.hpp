@@ -114,6 +114,7 @@ void status_fields(auto& map, MaybeConst<ElectionStatus> auto& election) {
     map.field("lock_awaits_undrain", election.lock_awaits_undrain);
     map.node("unheard_leader", election.unheard_leader);
     map.nodes("supporters", election.supporters);
+    map.time("without_leader_ms", election.without_leader_for, 1ms);
     if (!map.has_workers()) return;
     map.field("ready_workers", election.ready_workers);
     map.nodes("successors", election.successors);

@@ -186,7 +186,8 @@ std::size_t survivable_failures(const Status& status, const Mesh& mesh, const st
     for (std::size_t i = 0; i < status.elections.size(); ++i) {
         // The candidates of work that fails come and go.
         if (status.is_scheduled(status.elections[i]) || status.elections[i].is_retried) continue;
-        if (status.elections[i].is_paused || status.elections[i].is_lock) continue;
+        if (status.elections[i].is_paused || status.elections[i].is_lock || status.elections[i].may_await_grant())
+            continue;
         std::vector<NodeId> able = successors_in(status.elections[i]);
         const NodeId leader = status.elections[i].leader;
         if (leader != nobody && std::find(able.begin(), able.end(), leader) == able.end()) able.push_back(leader);

@@ -17,6 +17,9 @@
 
 namespace bellwether::protocol {
 
+// A hand-over or a restart that works is over sooner. A shard may wait 2 s for its first choice.
+inline constexpr Duration brief_gap = 4s;
+
 // NOLINTNEXTLINE(clang-analyzer-optin.performance.Padding): in the order in which people read it.
 struct ElectionStatus {
     ElectionName name{};
@@ -76,12 +79,20 @@ struct ElectionStatus {
     std::vector<NodeId> withholding{};  // Paused work still runs, and these voters will not support it any more.
     bool is_resuming{};  // Its pause has just ended, and it has had no leader since.
     Duration lost_session_left{};  // `session` is gone or silent, and its work may still act for so long.
-    bool is_lock{};  // The leader holds this election as a lock, as far as this node hears that host.
+    bool is_lock{};  // The leader holds this election as a lock, as far as this node hears of that host.
     bool lock_awaits_undrain{};  // All its sessions here are locks, and wait only for the end of this host's drain.
     // This node knows no leader, but these voters support a node that they hear and this one does not. So that node
     // may lead. The rest of its majority is out of sight.
     NodeId unheard_leader{};
     std::vector<NodeId> supporters{};
+    std::optional<Duration> without_leader_for{};  // So long a host has wanted to lead, and no leader was known.
+
+    // It may be a lock between its call and the grant. Other hosts cannot always tell a lock from other work, so this
+    // covers the first moments without a leader of all work that is not known to need one.
+    [[nodiscard]] bool may_await_grant() const {
+        return candidate == Candidacy::session && !required && service == Service::no && shards == 0 &&
+               without_leader_for.value_or(brief_gap) < brief_gap;
+    }
 };
 
 // A leadership of this node, as cheap to ask for as can be: what a checker looks at after every step.
@@ -390,9 +401,10 @@ struct Status {
     [[nodiscard]] bool has_applicant(const ElectionStatus& election) const;
     // Its leader is a scheduled job, or was. Such a job needs no successor, and no leader between its runs.
     [[nodiscard]] bool is_scheduled(const ElectionStatus& election) const;
-    // It should have a leader, and has none. Paused work should have none, and an unheard leader may lead.
+    // It should have a leader, and has none. Paused work should have none, an unheard leader may lead, and the grant of
+    // a lock may be on its way.
     [[nodiscard]] bool lacks_leader(const ElectionStatus& election) const;
-    // No process is a candidate for it anywhere, and none is required.
+    // It has no leader, and needs none now.
     [[nodiscard]] bool is_idle(const ElectionStatus& election) const {
         return election.leader == nobody && election.unheard_leader == nobody && !lacks_leader(election);
     }

@@ -195,7 +195,8 @@ Reception::Applications Reception::applications_of(const Life& life) {
                         .started = life.started,
                         .life = last.incarnation,
                         .stands = stands_in(view),
-                        .is_for_shard = view.remarks.shards != 0};
+                        .is_for_shard = view.remarks.shards != 0,
+                        .is_for_lock = view.remarks.holds_lock};
         if (fails_on(life, view)) place.priority = Priority{1};  // 25.4: it preempts no host.
         if (!place.is_for_shard) {
             place.is_sound = !view.remarks.keeps_failing;

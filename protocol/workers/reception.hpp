@@ -61,6 +61,7 @@ struct Applicant {
     Incarnation life{};
     bool stands{};
     bool is_for_shard{};  // Then the plan of its set says which worker goes first.
+    bool is_for_lock{};  // Then the workers take turns.
     friend auto operator<=>(const Applicant&, const Applicant&) = default;
 };
 

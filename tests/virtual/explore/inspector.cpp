@@ -38,12 +38,12 @@ void Inspector::describe_write(Canon& out, std::uint64_t write, const Host& host
 
 void Inspector::describe(Canon& out, const Node& node) {
     const Host& host = node.host_;
-    // The explorer has room for each table.
+    // The explorer has room for each table, and takes no locks.
     // `refused` and `gauge` are told to people only, `kept` is on disk, and `leads` sums up the elections.
     const auto& [floor_write, floor_on_disk, new_state_write, published_at, shown_votes, shown_new, drain_commands,
                  drained_before, answers_after_write, drain_write, left, later_life, last_write_of_life, leads, refused,
                  coming_list, list_write, settled_from, kept, gauge, is_count_new, shown_cannot_win, self_test,
-                 forgotten_term, has_tables_without_room] = static_cast<const NodeState&>(node);
+                 forgotten_term, has_tables_without_room, lock_names_paid_at] = static_cast<const NodeState&>(node);
     describe(out, host);
     if (node.reception_) describe(out, *node.reception_, host);
     if (node.uplink_) describe(out, *node.uplink_, host);
@@ -285,8 +285,8 @@ void Inspector::describe(Canon& out, const Successor& successor, const Host& hos
 // What it tells decides nothing, but the checker looks at that, too. Its numbers rise with what the checker has seen.
 void Inspector::describe(Canon& out, const LeaderView& view, const Params& params) {
     const auto& [highest_claim, last_leader, last_life, why_leader_left, why_no_leader, fetched, seq, announced_at,
-                 announced, told_role, told_term, told_leader, told_token, leader_changes, pauses] =
-        view;  // The last two and `told_term` are for people.
+                 announced, told_role, told_term, told_leader, told_token, leader_changes, pauses, lack_since] =
+        view;  // The last three and `told_term` are for people.
     out.add(highest_claim);
     out.add(last_leader);
     out.add(last_life);

@@ -206,6 +206,7 @@ TEST_F(LocksOnAllHosts, AServiceThatWaitsBesideOneStillRaisesItsAlarm) {
     call(3, "shared");
     for (const Id host : {Id{2}, Id{3}}) {
         const SessionId service = mesh.campaign(host, {.election = "shared"});
+        mesh.elapse(4s);  // So long it may be a lock that is about to be granted.
         EXPECT_EQ(alarms(1), "no_candidate");
         EXPECT_EQ(alarms(3), "no_candidate");
         release(service);
@@ -222,7 +223,7 @@ TEST_F(ALock, LacksALeaderOnADrainedHostIfItIsRequiredOrHasNoMajority) {
     mesh.elapse(1s);
     EXPECT_THAT(findings(mesh.status(1)), testing::Contains(testing::Field(&Finding::code, "no_candidate")));
     mesh.isolate(3);
-    mesh.elapse(2s);
+    mesh.elapse(5s);
     EXPECT_TRUE(lacks_leader());
 }
 

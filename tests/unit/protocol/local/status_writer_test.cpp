@@ -118,7 +118,7 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("timeout_follows_grace":false,"handover_time_ms":0,"paused":false,)"
                          R"("withholding":[],"withholding_ids":[],"resuming":false,"lost_session_left_ms":0,)"
                          R"("lock":false,"lock_awaits_undrain":false,"unheard_leader":null,"unheard_leader_id":0,)"
-                         R"("supporters":[],"supporters_ids":[]})"))
+                         R"("supporters":[],"supporters_ids":[],"without_leader_ms":null})"))
         << shown(status);
 }
 

@@ -1,0 +1,276 @@
+// docs/internals/rules.md 19.19 and 19.20: hosts take turns at a lock, and locks leave room for other work. A busy lock
+// is no finding.
+#include <algorithm>
+#include <map>
+#include <set>
+#include <string>
+#include <vector>
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "protocol/findings/findings.hpp"
+#include "protocol/findings/mesh_forecast.hpp"
+#include "tests/virtual/mesh/worker_mesh.hpp"
+
+namespace bellwether::tests {
+namespace {
+
+using namespace protocol;
+using namespace std::chrono_literals;
+
+class BusyLocks : public testing::Test {
+protected:
+    // A thread that holds its lock for 5 ms, and asks again at once.
+    struct Taker {
+        Id host{};
+        std::string lock{};
+        SessionId session{};
+        TrueTime asked_at{};
+        Duration held{};
+    };
+
+    BusyLocks() { mesh.elapse(3s); }
+
+    SessionId call(Id host, const std::string& lock) {
+        return mesh.campaign(host, {.election = lock, .priority = 1, .is_of_package = true, .is_lock = true});
+    }
+
+    void add_takers(const std::vector<Id>& hosts, int threads, const std::string& lock) {
+        for (const Id host : hosts) {
+            for (int each = 0; each < threads; ++each) takers.push_back({host, lock, call(host, lock), mesh.now()});
+        }
+    }
+
+    void take_turns(Duration span) {
+        for (const TrueTime end = mesh.now() + span; mesh.now() < end;) {
+            mesh.elapse(1ms);
+            for (Taker& taker : takers) {
+                longest_wait = std::max<Duration>(longest_wait, mesh.now() - taker.asked_at);
+                if (!mesh.acts(taker.session) || (taker.held += 1ms) < 5ms) continue;
+                ASSERT_THAT(mesh.process(taker.session).heard<session::Revoke>(), testing::IsEmpty());
+                ++turns[taker.lock][taker.host];
+                mesh.resign(taker.session);
+                taker = {taker.host, taker.lock, call(taker.host, taker.lock), mesh.now()};
+            }
+        }
+    }
+
+    void expect_a_quarter_each(const std::vector<Id>& hosts) {
+        for (auto& [lock, of_host] : turns) {
+            int all = 0;
+            for (const Id host : hosts) all += of_host[host];
+            for (const Id host : hosts) EXPECT_GE(4 * of_host[host], all) << lock << " on " << host;
+        }
+        EXPECT_GT(longest_wait, 0ms);
+        EXPECT_LT(longest_wait, 500ms);
+    }
+
+    // The text of its refusal; "" if it has joined.
+    std::string refusal_of(SessionId session) {
+        const auto refusals = mesh.process(session).heard<session::Refused>();
+        if (refusals.empty()) return "";
+        EXPECT_EQ(refusals.front().reason, "limit");
+        return refusals.front().text;
+    }
+
+    // How many calls for this lock join, before one is refused.
+    int fill(Id host, const std::string& lock) {
+        int joined = 0;
+        while (refusal_of(call(host, lock)).empty()) ++joined;
+        return joined;
+    }
+
+    std::vector<std::string> causes_of(SessionId session) {
+        std::vector<std::string> reasons;
+        for (const auto& pending : mesh.process(session).heard<session::Pending>()) reasons.push_back(pending.reason);
+        return reasons;
+    }
+
+    std::set<std::string> codes_on(Id host) {
+        std::set<std::string> codes;
+        for (const Finding& finding : findings(mesh.status(host))) codes.insert(finding.code);
+        return codes;
+    }
+
+    bool passes_forecast(Id voter) {
+        const MeshForecast forecast = forecast_of(mesh.status(voter)).value();
+        return forecast.without_leader.empty() && forecast.survivable_failures > 0;
+    }
+
+    WorkerMesh mesh{{.keeps_story = false}};
+    std::vector<Id> voters{1, 2, 3};
+    std::vector<Id> workers{mesh.add_worker("one"), mesh.add_worker("two"), mesh.add_worker("three")};
+    std::vector<Taker> takers;
+    std::map<std::string, std::map<Id, int>> turns;
+    Duration longest_wait{};
+};
+
+class TurnsAtALock : public BusyLocks, public testing::WithParamInterface<std::tuple<bool, int>> {};
+INSTANTIATE_TEST_SUITE_P(OnVotersAndWorkers, TurnsAtALock, testing::Combine(testing::Bool(), testing::Values(1, 4)));
+
+TEST_P(TurnsAtALock, GoToEachHostAlsoWithSeveralBusyLocks) {
+    const auto [on_workers, threads] = GetParam();
+    const std::vector<Id>& hosts = on_workers ? workers : voters;
+    for (const char* lock : {"first", "second"}) add_takers(hosts, threads, lock);
+    take_turns(1500ms);
+    EXPECT_EQ(turns.size(), 2U);
+    expect_a_quarter_each(hosts);
+}
+
+TEST_F(BusyLocks, AHostThatIsAloneKeepsItsLockWithoutAnElection) {
+    add_takers({2}, 2, "db");
+    take_turns(500ms);
+    EXPECT_GT(turns["db"][2], 50);
+    EXPECT_EQ(mesh.election(2, "db").wins, 1U);
+}
+
+TEST_F(BusyLocks, TheEndOfATurnCutsNoHolderShort) {
+    const SessionId holder = call(1, "db");
+    mesh.elapse_until(acts(holder));
+    const SessionId next_here = call(1, "db");
+    const SessionId elsewhere = call(2, "db");
+    mesh.elapse_undisturbed({1, holder}, 3s);
+    mesh.resign(holder);
+    mesh.elapse_until(acts(elsewhere), 50ms);
+    mesh.resign(elsewhere);
+    mesh.elapse_until(acts(next_here), 50ms);
+}
+
+TEST_F(BusyLocks, AServiceOfHigherPriorityNeedNotWaitForTheTurnsOfAllHosts) {
+    const SessionId holder = call(2, "db");
+    mesh.elapse_until(acts(holder));
+    call(1, "db");
+    const SessionId service = mesh.campaign(3, {.election = "db"});
+    mesh.elapse(1s);
+    mesh.resign(holder);
+    mesh.elapse_until(acts(service), 50ms);
+}
+
+TEST_F(BusyLocks, ACallOverHttpIsToldWhileTheLockIsHeld) {
+    for (const Id host : {Id{1}, workers[0]}) {
+        const SessionId holder = call(3, "db");
+        mesh.elapse_until(acts(holder));
+        mesh.elapse(200ms);
+        const SessionId first = call(host, "db");
+        const SessionId second = call(host, "db");
+        const SessionId of_run = mesh.campaign(host, {.election = "db", .priority = 1, .is_lock = true});
+        mesh.elapse(20ms);
+        EXPECT_THAT(causes_of(first), testing::ElementsAre("held"));
+        mesh.resign(holder);
+        mesh.elapse_until(acts(first));
+        EXPECT_THAT(causes_of(holder), testing::IsEmpty());
+        EXPECT_THAT(causes_of(first), testing::ElementsAre("held", "not_leading"));
+        EXPECT_THAT(causes_of(second), testing::ElementsAre("held"));
+        EXPECT_THAT(causes_of(of_run), testing::IsEmpty());
+        for (const SessionId each : {of_run, second, first}) mesh.resign(each);
+        mesh.elapse(1s);
+    }
+}
+
+TEST_F(BusyLocks, AHostBeginsABurstOfNewNamesAndThenEightASecond) {
+    for (const Id host : {Id{1}, workers[0]}) {
+        int names = 0;
+        const auto begin = [&] {
+            return refusal_of(call(host, "order-" + std::to_string(host) + '-' + std::to_string(names++)));
+        };
+        for (int each = 0; each < 20; ++each) EXPECT_EQ(begin(), "");
+        EXPECT_THAT(begin(), testing::ContainsRegex("8 new names a second, after a burst of 20: hash"));
+        EXPECT_EQ(refusal_of(call(host, "order-" + std::to_string(host) + "-0")), "") << "the name is not new";
+        EXPECT_EQ(refusal_of(mesh.campaign(host, {.election = "service", .priority = 1})), "");
+        int begun = 0;
+        for (int each = 0; each < 100; ++each) {
+            mesh.elapse(10ms);
+            begun += begin().empty() ? 1 : 0;
+        }
+        EXPECT_EQ(begun, 8);
+    }
+}
+
+TEST_F(BusyLocks, WaitersLeaveSessionsToOtherLocksAndOtherWork) {
+    const Id worker = workers[0];
+    EXPECT_EQ(fill(worker, "first"), 40);
+    EXPECT_THAT(refusal_of(call(worker, "first")), testing::HasSubstr("40 calls on this host"));
+    int all = 40;
+    for (int lock = 0; lock < 10; ++lock) all += fill(worker, "lock" + std::to_string(lock));
+    EXPECT_EQ(all, 80);
+    for (int service = 0; service < 20; ++service)
+        EXPECT_EQ(refusal_of(mesh.campaign(worker, {.election = "service"})), "");
+    EXPECT_EQ(fill(1, "first"), 512);
+}
+
+TEST_F(BusyLocks, AWorkerThatIsNearlyFullOfServicesStillTakesALock) {
+    for (int service = 0; service < 99; ++service) mesh.campaign(workers[0], {.election = "service"});
+    mesh.elapse_until(acts(call(workers[0], "db")));
+}
+
+TEST_F(BusyLocks, WaitersLeaveElectionsToOtherWork) {
+    for (int name = 0; name < 1001; ++name)
+        mesh.campaign(1, {.election = "idle" + std::to_string(name), .priority = 0});
+    int names = 0;
+    while (refusal_of(call(1, "lock" + std::to_string(names))).empty()) ++names;
+    EXPECT_EQ(names, 12);
+    EXPECT_THAT(refusal_of(call(1, "one-more")), testing::HasSubstr("use 12 names"));
+    EXPECT_EQ(refusal_of(mesh.campaign(1, {.election = "another"})), "");
+}
+
+TEST_F(BusyLocks, TheirOrdinaryLifeIsNoFindingAndFailsNoForecast) {
+    add_takers(voters, 1, "on-voters");
+    add_takers(workers, 1, "on-workers");
+    add_takers({1}, 1, "alone");
+    for (int look = 0; look < 150; ++look) {
+        if (look % 10 == 0) call(look % 20 == 0 ? Id{2} : workers[1], "new" + std::to_string(look));
+        take_turns(1ms);
+        for (const Id voter : voters) ASSERT_TRUE(passes_forecast(voter)) << look;
+        for (const Id host : mesh.nodes()) ASSERT_THAT(codes_on(host), testing::IsEmpty()) << look;
+    }
+}
+
+TEST_F(BusyLocks, AVoterThatDoesNotHearTheHolderLearnsFromTheOthersThatItIsALock) {
+    mesh.cut(3, workers[0]);
+    mesh.elapse_until(acts(call(workers[0], "db")));
+    mesh.elapse(100ms);
+    EXPECT_TRUE(mesh.election(3, "db").is_lock);
+}
+
+TEST_F(BusyLocks, OneWhoseHolderHasHungUpFailsNoForecastUntilItsDeadline) {
+    const SessionId holder = call(1, "db");
+    mesh.elapse_until(acts(holder));
+    mesh.hang_up(holder);
+    mesh.elapse(100ms);
+    ASSERT_EQ(mesh.election(2, "db").leader, NodeId{1});
+    for (const Id voter : voters) EXPECT_TRUE(passes_forecast(voter));
+}
+
+TEST_F(BusyLocks, ALackOfALeaderIsReportedAfterFourSecondsAndForAServiceAtOnce) {
+    mesh.elapse_until(is_answered(mesh.drain(3, 1h)));
+    const SessionId earlier = call(2, "db");
+    mesh.elapse_until(acts(earlier));
+    mesh.resign(earlier);
+    mesh.elapse(1min);
+    const SessionId waiter = mesh.campaign(3, {.election = "db", .priority = 1});
+    mesh.elapse(3900ms);
+    for (const Id voter : voters) EXPECT_THAT(codes_on(voter), testing::Not(testing::Contains("no_candidate")));
+    EXPECT_TRUE(passes_forecast(1));
+    mesh.elapse(200ms);
+    for (const Id voter : voters) EXPECT_THAT(codes_on(voter), testing::Contains("no_candidate"));
+    EXPECT_FALSE(passes_forecast(1));
+
+    mesh.resign(waiter);
+    mesh.campaign(3, {.election = "mail", .is_service = true});
+    mesh.elapse(200ms);
+    EXPECT_THAT(codes_on(3), testing::Contains("no_candidate"));
+    EXPECT_FALSE(passes_forecast(3));
+}
+
+TEST_F(BusyLocks, ALostMajorityIsReportedAtOnce) {
+    mesh.kill(2);
+    mesh.kill(3);
+    call(1, "db");
+    mesh.elapse(500ms);
+    EXPECT_THAT(codes_on(1), testing::Contains("no_majority"));
+    EXPECT_FALSE(passes_forecast(1));
+}
+
+}  // namespace
+}  // namespace bellwether::tests
