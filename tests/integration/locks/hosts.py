@@ -1,0 +1,43 @@
+"""The mesh that all cells share."""
+
+import os
+import tomllib
+
+import harness
+
+KINDS = ("voter", "worker")
+LEASE = 10  # Seconds. A stall of the host is shorter, and a lock that is free at once comes in half of that time.
+
+
+class Hosts:
+    """The program under test runs on `own[kind]`, and its rivals run on `other[kind]`."""
+
+    def __init__(self, test, daemons=harness.BIN):
+        mesh = test.mesh("a b c", lease=LEASE, workers=4, start=False, synced=False)
+        if network := os.environ.get("BELLWETHER_NETWORK"):
+            file = harness.run("bellwether", "init", "--hosts", "a", "--network", network).out
+            mesh.timing = tomllib.loads(file)["timing"]
+            mesh.give(mesh.file())
+        self.lease = float(mesh.timing["lease"].removesuffix("s")) if network else LEASE
+        workers = [mesh.worker("w1"), mesh.worker("w2")]
+        self.best, self.all = mesh["a"], [*mesh, *workers]
+        self.own = {"voter": mesh["b"], "worker": workers[0]}
+        self.other = {"voter": mesh["c"], "worker": workers[1]}
+        for host in self.all:
+            host.bin = daemons
+        mesh.boot()
+        for worker in workers:
+            worker.start()
+        self._mesh = mesh
+        self.drains = []
+        self.until_ready()
+
+    def until_ready(self):
+        for host in self.all:
+            host.until_ready()
+        self._mesh.until_linked()
+
+    def drain(self):
+        """The commands go on until the hosts hold no lock."""
+        self.drains = [host.spawn("bellwether", "drain") for host in self.own.values()]
+        harness.until(lambda: all(host.status()["draining"] for host in self.own.values()), "both drains have begun")

@@ -1,0 +1,58 @@
+// The program for Node.js. __init__.py describes it.
+'use strict';
+
+const { once } = require('node:events');
+const { writeSync } = require('node:fs');
+const { createInterface } = require('node:readline');
+const { setTimeout: sleep } = require('node:timers/promises');
+const bellwether = require('bellwether-client');
+
+const KINDS = { timeout: 'timeout', interrupted: 'interrupted', bad_request: 'refused', AbortError: 'cancelled' };
+const orders = new Map();
+const cancels = new Map();
+const say = (call, event) => writeSync(1, `${call} ${Date.now()} ${event}\n`);
+
+async function obey(call, name, { mayAct, signal }) {
+  for (;;) {
+    await sleep(50);
+    const order = orders.get(call);
+    if (order === 'hang') continue;
+    if (order === 'sleep' && !signal.aborted) await once(signal, 'abort');
+    if (!mayAct()) return say(call, 'told');
+    if (order === 'fail') throw new Error(`error of ${call}`);
+    if (order === 'exit') process.exit(3);
+    if (order === 'nest') await lock(`${call}-inner`, name, { timeout: 500 });
+    if (order) return undefined;
+  }
+}
+
+async function lock(call, name, options) {
+  const cancelling = new AbortController();
+  cancels.set(call, cancelling);
+  say(call, 'asks');
+  try {
+    const result = await bellwether.lock(name, async (held) => {
+      say(call, `begins ${held.token}`);
+      await obey(call, name, held).finally(() => say(call, 'ends'));
+      return `result of ${call}`;
+    }, { ...options, signal: cancelling.signal });
+    say(call, `gives result ${result}`);
+  } catch (error) {
+    say(call, `gives ${KINDS[error.code] || KINDS[error.name] || 'error'} ${error.message}`);
+  }
+}
+
+createInterface({ input: process.stdin }).on('line', (line) => {
+  const [call, order, name, ...words] = line.split(' ');
+  const given = Object.fromEntries(words.map((word) => word.split('=')).map(([key, value]) => [key, Number(value)]));
+  if (order === 'cancel') {
+    cancels.get(call).abort();
+  } else if (order !== 'lock') {
+    orders.set(call, order);
+  } else {
+    lock(call, name, {
+      timeout: given.timeout, stuckAfter: given.stuck_after, forks: Boolean(given.forks),
+      releaseOnError: Boolean(given.release_on_error),
+    });
+  }
+});

@@ -1,0 +1,383 @@
+"""The story of each row. Beside what a story asks, the record of each cell must show no second run and no overlap."""
+
+import itertools
+import re
+import signal
+import time
+from collections.abc import Callable
+from typing import NamedTuple
+
+import harness
+from integration.clients.shortage import without_descriptors
+from integration.waiting.ways import PACKAGES
+
+from .hosts import KINDS
+
+HELD = "another call holds the lock"
+ERRORS = 6  # So many errors under `lead` are a finding.
+PREEMPT_DELAY = 2  # Seconds, by default.
+TRIES = 10  # One of so many must succeed, because the host may stall.
+
+
+class Cell(NamedTuple):
+    way: str
+    story: Callable
+    kind: str
+
+    @property
+    def name(self):
+        """That of its lock."""
+        return f"{self.way}_{self.story.__name__}_{self.kind}"
+
+
+def rows(*stories):
+    return [Cell(way, story, kind) for story in stories for kind in KINDS for way in PACKAGES]
+
+
+def goes_on(holder, beside=lambda: True, seconds=2):
+    harness.holds(lambda: not holder.has("told") and beside(), "the holder goes on, and the others wait", seconds, 0.25)
+
+
+def finishes(holder):
+    holder.order("return")
+    holder.succeeds()
+
+
+def tries_in_vain(scene, obstacle):
+    """The best try counts, because the host may stall."""
+    harness.until(lambda: scene.lock(timeout=0).gives_up(obstacle) <= 0.3, "a try-lock gives up within 0.3 s")
+
+
+# --- What needs a quick mesh ---
+
+def try_lock(scene):
+    """The test holds the lock, because it would read of a program's release too late to try just after that."""
+    def hold():
+        holder = scene.stream(scene.other, "?lock=1")
+        scene.until_knows(scene.host, holder.until("granted")["token"])
+        return holder
+
+    def release(holder):
+        query = f"secret={holder.until('joined')['secret']}&token={holder.until('granted')['token']}"
+        answer = harness.request(scene.other.run_dir / "http.sock", f"/lead/{scene.cell.name}/stopped?{query}", "POST")
+        assert answer.status == 200, answer.text
+        holder.close()
+
+    def succeeds_after_release():
+        release(hold())
+        return not scene.lock(timeout=0).has_timed_out()
+
+    def succeeds_if_news_is_late():
+        """For its daemon, a release after 80 ms is the same as an earlier one whose news takes so long."""
+        holder = hold()
+        call = scene.lock(timeout=0)
+        time.sleep(0.08)
+        release(holder)
+        return not call.has_timed_out()
+
+    first = hold()
+    tries_in_vain(scene, HELD)
+    release(first)
+    assert any(all(succeeds_after_release() for _ in range(5)) for _ in range(TRIES)), "no five tries in a row succeed"
+    assert any(succeeds_if_news_is_late() for _ in range(TRIES)), "a try-lock believes its daemon too soon"
+    assert not all(scene.lock(timeout=0.001).has_timed_out() for _ in range(TRIES)), "a free lock gets no time"
+    scene.assert_silent()
+
+
+QUICK = rows(try_lock)
+
+
+# --- The ordinary life of a lock ---
+
+def result(scene):
+    holder = scene.hold()
+    scene.until_knows(scene.hosts.best, int(holder.until("begins").text))
+    waiter = scene.queue()
+    finishes(holder)
+    scene.follows_at_once(holder, waiter)
+    scene.assert_silent()
+
+
+def threads(scene):
+    for call in [scene.lock(by=program) for program in 6 * [scene.program, scene.rival]]:
+        call.succeeds()
+    scene.assert_silent()
+
+
+def beside_run(scene):
+    holder = scene.hold()
+    command = scene.run_lock(scene.other)
+    scene.until_waits(scene.other)
+    goes_on(holder)
+    finishes(holder)
+    command.until("begins")
+    waiter = scene.lock()
+    waiter.until("asks")
+    goes_on(command)
+    command.order("return")
+    assert command.process.wait() == 0
+    scene.follows_at_once(command, waiter)
+
+
+def nested(scene):
+    outer = scene.lock("nest")
+    outer.succeeds()
+    assert outer.inner().gives_up() >= 0.49
+
+
+def timeout(scene):
+    holder = scene.hold(by=scene.rival)
+    assert 2.99 <= scene.lock(timeout=3).gives_up(HELD) < 3 + scene.soon
+    finishes(holder)
+    holder = scene.hold(timeout=scene.soon)
+    harness.holds(lambda: not holder.has("ends"), "the work outlasts the timeout", scene.soon + 1, 0.25)
+    finishes(holder)
+    scene.assert_silent()
+
+
+def no_timeout(scene):
+    """After a minute, `once` gives up, and `lead` logs why it waits."""
+    holder = scene.hold()
+    waiter = scene.lock()
+    harness.holds(lambda: not waiter.has("gives"), "the call waits", 65, 1)
+    finishes(holder)
+    scene.follows_at_once(holder, waiter)
+    scene.assert_silent()
+
+
+def no_obstacle(scene):
+    """A call waits for at least 1 s, and a try-lock for 5 s. Both give back a grant that was under way."""
+    assert scene.lock(by=scene.deaf_program, timeout=0.001).gives_up() >= 0.99
+    unlucky = scene.lock(by=scene.deaf_program, timeout=0)
+    assert 4.99 <= unlucky.gives_up() < 5 + scene.soon, "a try-lock does not wait for 5 s"
+    after = scene.lock()
+    after.succeeds()
+    assert after.until("begins").at - after.until("asks").at < scene.soon, "the try-lock has kept its grant"
+
+
+def errors(scene):
+    _errors(scene, scene.follows_after_deadline)
+
+
+def errors_that_release(scene):
+    _errors(scene, scene.follows_at_once, release_on_error=True)
+
+
+def _errors(scene, follows, **options):
+    """No success lies between the errors, because the mesh might forgive them for it."""
+    for _ in range(ERRORS - 1):
+        call = scene.lock("fail", **options)
+        call.gives("error", f"error of {call.id}$")
+    holder = scene.hold(**options)
+    waiter = scene.queue()
+    holder.order("fail")
+    holder.gives("error", f"error of {holder.id}$")
+    findings = [each for each in scene.hosts.best.http("/mesh").json["findings"] if scene.cell.name in str(each)]
+    assert not findings, findings
+    follows(holder, waiter)
+    assert holder.until("gives").at - holder.until("ends").at < scene.soon, "the error has come late"
+
+
+ASLEEP = rows(no_timeout, errors)  # They take a minute, and need hardly any processor.
+ORDINARY = rows(timeout, no_obstacle, errors_that_release, result, threads, beside_run, nested)
+
+
+# --- What may leave a finding: a service, the orders of an operator, and other ends of the work ---
+
+def beside_lead(scene):
+    """The service has the priority of the best host, and a lock has the lowest."""
+    holder = scene.hold()
+    service = scene.stream(scene.hosts.best, "")
+    goes_on(holder, lambda: not service.named("granted"), seconds=3 * PREEMPT_DELAY)
+    finishes(holder)
+    service.until("granted")
+
+
+def transfer(scene):
+    holder = scene.hold()
+    waiter = scene.queue()
+    harness.until(lambda: repr(scene.other.name) in str(scene.hosts.best.election(scene.cell.name)), "it may lead",
+                  pause=0.5)
+    order = scene.cli(scene.hosts.best, "transfer", scene.other.name, scene.cell.name)
+    goes_on(holder, lambda: order.poll() is None)
+    finishes(holder)
+    scene.follows_at_once(holder, waiter)
+    assert order.wait() == 0, order.output()
+
+
+def pause(scene):
+    holder = scene.hold()
+    order = scene.cli(scene.hosts.best, "pause", scene.cell.name, "--force")
+    harness.until(lambda: scene.lock(timeout=0).has_timed_out() and "paused" in scene.record.file.read_text(),
+                  "the host knows of the pause")
+    goes_on(holder, lambda: order.poll() is None)
+    finishes(holder)
+    assert order.wait() == 0, order.output()
+    tries_in_vain(scene, "paused")
+    waiter = scene.lock()
+    assert scene.cli(scene.hosts.best, "resume", scene.cell.name).wait() == 0
+    waiter.succeeds()
+
+
+def cancelled_wait(scene):
+    holder = scene.hold(by=scene.rival)
+    call = scene.lock()
+    scene.until_waits(scene.host)
+    call.order("cancel")
+    call.gives("cancelled")
+    waiter = scene.lock()
+    finishes(holder)
+    scene.follows_at_once(holder, waiter)
+    assert not call.has("begins")
+
+
+def cancelled_work(scene):
+    """In Go and Node.js the work is told, and returns. Elsewhere an exception breaks it off, whatever it awaits."""
+    holder = scene.hold(release_on_error=True)
+    waiter = scene.queue()
+    holder.order("cancel")
+    holder.gives("interrupted" if scene.cell.way == "Node" else "cancelled")
+    is_told = scene.cell.way in ("Go", "Node")
+    assert holder.has("told") == is_told
+    (scene.follows_at_once if is_told else scene.follows_after_deadline)(holder, waiter)
+
+
+def exits(scene):
+    holder = scene.hold()
+    waiter = scene.queue()
+    holder.count_as_ended()
+    holder.order("exit")
+    assert holder.process.wait() == 3
+    scene.follows_at_once(holder, waiter)
+
+
+def forks(scene):
+    holder = scene.hold(forks=True)
+    waiter = scene.queue()
+    finishes(holder)
+    scene.follows_at_once(holder, waiter)
+    holder = scene.hold(forks=True)
+    waiter = scene.queue()
+    holder.count_as_ended()
+    holder.process.kill()
+    scene.follows_after_deadline(holder, waiter)
+
+
+def stuck(scene):
+    holder = scene.hold(stuck_after=3, release_on_error=True)
+    waiter = scene.queue()
+    holder.order("hang")
+    holder.count_as_ended()
+    scene.follows_after_deadline(holder, waiter)
+    holder.order("return")
+    is_interrupted(holder, "stuck")
+
+
+def stalls(scene):
+    """The work returns as soon as its process runs again."""
+    holder = scene.hold()
+    waiter = scene.queue()
+    holder.process.send_signal(signal.SIGSTOP)
+    holder.count_as_ended()
+    scene.follows_after_deadline(holder, waiter)
+    holder.process.send_signal(signal.SIGCONT)
+    is_interrupted(holder)
+
+
+def no_descriptor(scene):
+    """The release needs a connection of its own."""
+    scene.lock().succeeds()  # A JVM opens a file for each class that it uses for the first time.
+    holder = scene.hold()
+    waiter = scene.queue()
+    with without_descriptors(holder.process):
+        holder.order("return")
+        holder.until("ends")
+        harness.holds(lambda: not holder.has("gives"), "the call waits for a descriptor", 1)
+    holder.succeeds()
+    waiter.succeeds()
+
+
+def is_interrupted(holder, reason=""):
+    holder.gives("interrupted", f"the lock was lost while the work ran: .*{reason}")
+    assert holder.has("told"), "the work was not told"
+
+
+ENDS = rows(stalls, stuck, forks, cancelled_work, beside_lead, transfer, pause, cancelled_wait, exits, no_descriptor)
+
+
+# --- What affects a whole host. The cells of one row share it ---
+
+def drain(scene):
+    holder = scene.hold()
+    scene.together(scene.hosts.drain)
+    goes_on(holder, lambda: all(order.poll() is None for order in scene.hosts.drains))
+    scene.together()
+    finishes(holder)
+    assert all(order.wait() == 0 for order in scene.hosts.drains)
+    tries_in_vain(scene, "drained")
+    waiter = scene.lock()
+    scene.together(lambda: [host.cli("undrain") for host in scene.hosts.own.values()])
+    waiter.succeeds()
+
+
+def new_names(scene):
+    """The five programs of a host ask for far more new names at once than a burst allows."""
+    def take(count, **options):
+        return [scene.lock(name=f"{scene.cell.name}-{next(numbers)}", **options) for _ in range(count)]
+
+    numbers = itertools.count()
+    scene.lock().succeeds()
+    scene.together()
+    patient = take(12)
+    for _ in range(TRIES):
+        given = [call.until("gives").text for call in take(12, timeout=0)]
+        if any(re.match("timeout .* 8 new names a second.*: hash the entities", text) for text in given):
+            break
+    else:
+        raise AssertionError("no try-lock has named the limit and the cure")
+    for call in patient:
+        call.succeeds()
+    scene.assert_silent()
+
+
+def lost_majority(scene):
+    others = scene.hosts.best, scene.hosts.other["voter"]
+    _outage(scene, lambda: [host.pause() for host in others], lambda: [host.resume() for host in others])
+
+
+def stopped_daemon(scene):
+    own = scene.hosts.own.values()
+    _outage(scene, lambda: [host.stop() for host in own], lambda: [host.start() for host in own])
+
+
+def killed_daemon(scene):
+    own = scene.hosts.own.values()
+    _outage(scene, lambda: [host.kill() for host in own], lambda: [host.start() for host in own])
+
+
+def _outage(scene, begin, end):
+    """One work asks whether it may act, and one waits to be told. A call that has not begun waits through it all."""
+    holders = scene.hold(), scene.hold("sleep", name=f"{scene.cell.name}-asleep")
+    waiter = scene.lock()
+    waiter.until("asks")
+    scene.together(begin)
+    for holder in holders:
+        is_interrupted(holder)
+    scene.together(end)
+    waiter.succeeds()
+
+
+OF_HOSTS = [rows(story) for story in (drain, new_names, lost_majority, stopped_daemon, killed_daemon)]
+TABLE = [*QUICK, *ASLEEP, *ORDINARY, *ENDS, *itertools.chain(*OF_HOSTS)]
+
+
+# --- With daemons that know no such lock ---
+
+def old_daemon(scene):
+    for options in {}, {"timeout": 0}:
+        call = scene.lock(**options)
+        call.gives("refused", "upgrade bellwetherd")
+        assert not call.has("begins") and call.until("gives").at - call.until("asks").at < scene.soon
+
+
+OF_OLD_DAEMONS = rows(old_daemon)
