@@ -5,11 +5,15 @@
 - on a voter and on a worker;
 - with the timings `cloud` and `patient`.
 
+Then programs on three voters, and on three workers, take one lock for 5 ms, with 1, 4 and 16 threads each. They use the
+Python package. Prints the rate, the worst wait and the smallest share of a host, beside etcd's concurrency.Mutex in Go.
+
 With --older, callers on three hosts also add to a counter under one lock, as fast as they can: in a mesh of that older
 release, and in one in which only the first host has it. Prints each host's share of the turns.
 
-Ends with status 1 if a lock is slower than etcd's, or if the counter has lost a step. Needs root, for network
-namespaces, a quiet host, and Debian's packages etcd-server and etcd-client.
+Ends with status 1 if a free lock is slower than etcd's, if a host gets less than a quarter of the turns, if a call
+waits for 2 s, or if a counter has lost a step. Needs root, for network namespaces, a quiet host, and Debian's packages
+etcd-server, etcd-client, golang-go and golang-etcd-server-dev.
 """
 
 import shutil
@@ -21,17 +25,19 @@ from contextlib import ExitStack
 from pathlib import Path
 
 from lab import etcd
-from lab.benchmark import VOTERS, Report, Site, argument_parser
+from lab.benchmark import ROOT, VOTERS, Report, Site, argument_parser
 from lab.fleet import Fleet
 from lab.process import Command, Failure, Process, cleaning_up
 
-# Prints the microseconds of each call. CALL in an argument becomes the number of the call.
+# Prints the microseconds of each call. CALL in an argument becomes the number of the call. The pause between the
+# calls keeps them below the limit of new names.
 TIMED_CALLS = """for ((call = 0; call <= $0; ++call)); do
-    begin=${EPOCHREALTIME/[.,]}; "${@//CALL/$call}" || exit; echo $((${EPOCHREALTIME/[.,]} - begin))
+    begin=${EPOCHREALTIME/[.,]}; "${@//CALL/$call}" || exit; echo $((${EPOCHREALTIME/[.,]} - begin)); sleep 0.125
 done"""
 CALLS_UNTIL_STOP = 'until test -e stop; do "$@" || exit; done'
 ADD_ONE = 'read count <counter; echo $0 >>turns; echo $((count + 1)) >counter'
 CALLERS = {"three voters": VOTERS, "two voters and a worker": [*VOTERS[:2], "w1"]}
+TAKERS = ROOT / "tools/lab/lock_takers"
 
 
 def output_of(script: Process) -> str:
@@ -69,6 +75,33 @@ def compare_times(fleet: Fleet, network: str, etcd_site: Site, calls: int, repor
                         "the time of etcd")
 
 
+def take_busy_lock(site: Site, takers: Sequence[Command], threads: int, seconds: int) -> tuple[str, bool]:
+    """Returns the figures, and whether they are within the limits."""
+    counter, begin = site.folder / "counter", time.time() + 1
+    counter.write_text("0")
+    hosts = [site.start(f"taker-{begin}-{number}", [*taker, threads, str(begin), str(begin + seconds)])
+             for number, taker in enumerate(takers)]
+    waits = [[int(wait) / 1000 for wait in output_of(host).split()] for host in hosts]
+    turns, worst = sum(map(len, waits)), max(max(of_host) for of_host in waits)
+    if int(counter.read_text()) != turns:
+        return f"{turns} turns, but the counter has {counter.read_text()}", False
+    share = min(map(len, waits)) / turns
+    return (f"{turns / (time.time() - begin):.0f} a second, worst wait {worst:.0f} ms, least share {share:.0%}",
+            share >= 0.25 and worst < 2000)
+
+
+def compare_busy_locks(fleet: Fleet, etcd_site: Site, seconds: int, report: Report) -> None:
+    program = etcd.build_client(TAKERS / "etcd.go", etcd_site.folder)
+    of_etcd: list[Command] = [[*etcd.DIRECT, program, url] for url in etcd.client_urls()]
+    workers = [start_worker_and_wait(fleet) for _ in VOTERS]
+    for threads in 1, 4, 16:
+        what = f"a busy lock, {threads:2} on each host"
+        for role, hosts in ("voters", VOTERS), ("workers", workers):
+            takers = [fleet.python_client(host, TAKERS / "taker.py") for host in hosts]
+            report.line(f"{what}: {role}", *take_busy_lock(fleet, takers, threads, seconds), "a limit")
+        report.line(f"{what}: etcd", take_busy_lock(etcd_site, of_etcd, threads, seconds)[0])
+
+
 def count_turns(fleet: Fleet, hosts: Sequence[str], seconds: int, what: str, report: Report) -> None:
     counter, journal, stop = (fleet.folder / name for name in ("counter", "turns", "stop"))
     counter.write_text("0\n")
@@ -104,15 +137,17 @@ def main() -> int:
         parser.error("calls must be 1 or more, and seconds 1 to 40")
     report = Report()
     with cleaning_up("compare_locks", status=2) as stack:
-        if not (shutil.which("etcd") and shutil.which("etcdctl")):
-            raise Failure("etcd is missing: apt install etcd-server etcd-client")
+        if not (etcd.is_installed() and shutil.which("etcdctl")):
+            raise Failure("etcd is missing: apt install etcd-server etcd-client golang-go golang-etcd-server-dev")
         patient = Fleet(stack, options.bellwether, network="patient")  # Its long first boot passes meanwhile.
         if options.older:
             compare_shares(options.bellwether, options.older.absolute(), options.seconds, report)
         etcd_site = Site(stack)
         etcd.start_servers(etcd_site, etcd.client_urls())
         with ExitStack() as cloud:
-            compare_times(Fleet(cloud, options.bellwether), "cloud", etcd_site, options.calls, report)
+            fleet = Fleet(cloud, options.bellwether)
+            compare_times(fleet, "cloud", etcd_site, options.calls, report)
+            compare_busy_locks(fleet, etcd_site, options.seconds, report)
         compare_times(patient, "patient", etcd_site, options.calls, report)
     return 1 if report.misses else 0
 

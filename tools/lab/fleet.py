@@ -59,10 +59,13 @@ class Fleet(Site):
         """The time differs after each start of a worker, so that faults do not keep step with the heartbeats."""
         time.sleep(self.started * 0.037 % 0.5)
 
-    def python_owner(self, host: str, shards: int) -> Command:
-        """The command of a client that owns shards through the Python package."""
+    def python_client(self, host: str, script: Path) -> Command:
+        """The command of a script that uses the Python package on that host."""
         return ["env", f"BELLWETHER_RUN_DIR={self.run_dir(host)}", f"PYTHONPATH={ROOT}/client/python",
-                sys.executable, "-B", OWNERS / "owner.py", shards]
+                sys.executable, "-B", script]
+
+    def python_owner(self, host: str, shards: int) -> Command:
+        return [*self.python_client(host, OWNERS / "owner.py"), shards]
 
     def run_dir(self, host: str) -> Path:
         return self.folder / "run/demo" / host

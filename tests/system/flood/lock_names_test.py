@@ -1,5 +1,7 @@
 """Three hosts take a lock for each order, with ever new names. That must not stop the other work of the mesh."""
 
+import time
+
 import harness
 
 CLOUD, PATIENT = {"lease": "1s"}, {"lease": "18s", "heartbeat": "250ms"}
@@ -34,7 +36,7 @@ class _Orders(harness.TestCase):
         before = service.working()
         self.assertEqual(self.results(self.order(5, 15)), [["75"]] * 3)
 
-        callers = self.order(200, 15)
+        began, callers = time.monotonic(), self.order(200, 15)
         for caller in callers:
             caller.until_says("limited")
         harness.holds(lambda: callers[0].poll() is None, "the orders go on", 5)
@@ -42,7 +44,7 @@ class _Orders(harness.TestCase):
         self.assertEqual(third.cli("run", "--election", "report", "--once-per", "1h", "--", "echo", "ran").out, "ran\n")
         self.assertIsNone(callers[0].poll(), "the other work has started only after the orders")
         granted = sum(int(words[-1]) for words in self.results(callers))
-        print(f"{granted} locks were granted")
+        print(f"{granted} locks were granted in {time.monotonic() - began:.0f} s")
         self.assertGreaterEqual(granted, 200)
         service.working()
         self.assertEqual([act.token for act in service.acts()], [before.token])
