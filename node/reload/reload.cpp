@@ -148,8 +148,9 @@ void Reload::describe_changes(Reading& reading) const {
     if (!reading.after_restart.empty()) {
         lines.push_back(fmt::format("in effect after a restart: {}", fmt::join(reading.after_restart, ", ")));
         // A setting that the file warns of would take effect with that restart, and might end a service.
-        for (const ConfigError& warning : reading.file.warnings)
-            lines.push_back("warning: " + to_line(running_.file, warning));
+        std::vector<std::string> warnings;
+        for (const ConfigError& warning : reading.file.warnings) warnings.push_back(to_line(running_.file, warning));
+        for (const std::string& warning : first_of(warnings, lines)) lines.push_back("warning: " + warning);
     }
     if (lines.empty()) lines.push_back(nothing_has_changed(running_.file));
 }

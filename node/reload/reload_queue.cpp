@@ -15,9 +15,9 @@ std::string lines_of(const std::vector<std::string>& lines) { return fmt::format
 
 }  // namespace
 
-std::vector<std::string> first_of(const std::vector<std::string>& all) {
+std::vector<std::string> first_of(const std::vector<std::string>& all, const std::vector<std::string>& beside) {
     std::vector<std::string> first;
-    std::size_t bytes = 0;
+    std::size_t bytes = lines_of(beside).size();
     for (const std::string& each : all) {
         bytes += each.size();
         if (first.size() == most_told || (!first.empty() && bytes > most_bytes_told)) break;

@@ -30,8 +30,9 @@ struct Asking {
 using AnswerReload = std::function<void(std::uint64_t caller, const protocol::ControlReply&)>;
 using Mistakes = std::vector<std::string>;  // Why a reload is refused, one per line.
 
-// Keeps the first lines and the number of the others, so that the text fits into a reply.
-[[nodiscard]] std::vector<std::string> first_of(const std::vector<std::string>& all);
+// Keeps the first lines and the number of the others, so that they fit into a reply with the lines `beside` them.
+[[nodiscard]] std::vector<std::string> first_of(const std::vector<std::string>& all,
+                                                const std::vector<std::string>& beside = {});
 
 [[nodiscard]] std::variant<Config, Mistakes> load_again(const std::filesystem::path& file);
 
