@@ -314,17 +314,23 @@ class LocksWith6aab6649(harness.SteadyCase):
 
 
 class LocksWithe3a4b995(harness.SteadyCase):
+    RELEASE = "e3a4b995"
+
     def test_callers_on_three_hosts_lose_no_step_of_a_counter(self):
         mesh = self.mesh("a b c", start=False)
-        mesh["b"].bin = harness.release("e3a4b995")
+        mesh["b"].bin = harness.release(self.RELEASE)
         mesh.boot()
         (mesh.folder / "counter").write_text("0\n")
         repeat = "sh", "-c", 'for _ in $(seq 20); do "$@" || exit; done', "sh"
         add_one = "sh", "-c", "read count <../counter; sleep 0.01; echo $((count + 1)) >../counter"
         callers = [node.spawn(*repeat, node.bin / "bellwether", "run", "--election", "sum", "--lock", "--", *add_one)
-                   for node in mesh]
-        self.assertEqual([caller.wait(180) for caller in callers], [0] * 3)
-        self.assertEqual((mesh.folder / "counter").read_text(), "60\n")
+                   for node in mesh for _ in range(2)]
+        self.assertEqual([caller.wait(180) for caller in callers], [0] * 6)
+        self.assertEqual((mesh.folder / "counter").read_text(), "120\n")
+
+
+class LocksWith0a06a2cd(LocksWithe3a4b995):
+    RELEASE = "0a06a2cd"
 
 
 class HistoryWithAnOlderVersion(harness.TestCase):
