@@ -33,7 +33,8 @@ while not stop.is_set():
     if time.monotonic() >= next_word:
         say("alive") if stands else say("campaign", election=sys.argv[2])
         stands, next_word = True, time.monotonic() + 1
-    if socket.poll(50):
+    socket.poll(50)
+    while socket.poll(0):  # All that waits, because a revoke may be behind the messages of a long step.
         heard = msgpack.unpackb(socket.recv())
         kind = heard["type"]
         if kind == "challenge":

@@ -88,7 +88,8 @@ class AsyncioHandOvers(_Signals):
     def test_a_step_in_a_thread_overlaps_no_other_in_20_hand_overs(self):
         mesh = self.mesh("a b c", CONFIG, lease=LEASE)
         job = mesh.job("jobs")
-        text = TIMED_STEP + replaced(python_sample("async with"), WORK, f"await asyncio.to_thread(step, lead, {STEP})")
+        text = TIMED_STEP + replaced(python_sample("async with"), WORK.replace("print(", "print, "),
+                                     f"step, lead, {STEP})")
 
         def start(node):
             return self.start(node, (PYTHON, "-c", text), JOURNAL=str(job.journal))
@@ -162,11 +163,44 @@ class Exits(_Signals):
         self.play(lambda node: (PYTHON, EXAMPLES / "http/replicas/tickets.py", node.run_dir / "http.sock",
                                 f"127.0.0.1:{harness.free_port()}", f"http://{node}"), "tickets", "")
 
+    def test_the_first_program_of_a_newcomer(self):
+        text, = manual.blocks("docs/getting-started.md", "python")
+        self.play(lambda _: (PYTHON, "-c", text), sign="token")
+
+    def test_the_quick_start_for_zeromq(self):
+        text, = manual.blocks("docs/sessions.md", "python")
+        self.play(lambda node: (PYTHON, "-c", replaced(text, "/run/bellwether/demo/a", str(node.run_dir))))
+
     def test_the_client_of_http(self):
         self.play(lambda node: (PYTHON, EXAMPLES / "http/lead.py", node.run_dir / "http.sock"))
 
     def test_the_client_of_zeromq(self):
         self.play(lambda node: (PYTHON, EXAMPLES / "service.py", node.run_dir, "jobs"), sign="\n")
+
+
+class SlowSteps(_Signals):
+    """These clients have one thread, so the messages of the daemon pile up during a step."""
+
+    def play(self, example, work, arguments):
+        mesh = a, b = self.mesh("a b", '[election]\npreempt = false\n[elections.jobs]\ncandidate = "session"')
+        job = mesh.job("jobs")
+        step = f"step(type('Lead', (), {{'token': token}}), {STEP})"
+        text = TIMED_STEP + replaced((EXAMPLES / example).read_text(), work, step)
+        self.start(a, (PYTHON, "-c", text, *arguments(a)), JOURNAL=str(job.journal))
+        until(job.lines, "the first step has begun")
+        self.start(b, (PYTHON, "-c", text, *arguments(b)), JOURNAL=str(job.journal))
+        self.until_candidates(mesh, "jobs", 2)
+        steps = len(job.acts())
+        until(lambda: len(job.acts()) > steps, "another step has just begun")
+        a.cli("drain")
+        self.assertEqual([act.node for act in job.acts()].count("a"), steps + 1, "a step has begun after the revoke")
+
+    def test_the_client_of_http(self):
+        self.play("http/lead.py", 'print("a short step with token", token, flush=True)',
+                  lambda node: [node.run_dir / "http.sock"])
+
+    def test_the_client_of_zeromq(self):
+        self.play("service.py", "print(token, os.getpid(), flush=True)", lambda node: [node.run_dir, "jobs"])
 
 
 class Python(_Example):

@@ -21,7 +21,7 @@ def post(path: str) -> HTTPResponse:
 stop = threading.Event()
 for number in signal.SIGTERM, signal.SIGINT:
     signal.signal(number, lambda *_: stop.set())
-token, secret = 0, ""
+token, secret, done = 0, "", 0
 for line in post("/lead/jobs"):
     news = json.loads(line)
     if news.get("event") == "joined":
@@ -34,7 +34,8 @@ for line in post("/lead/jobs"):
     if stop.is_set():  # A line comes at least every second.
         post(f"/lead/jobs/stopped?secret={secret}" + (f"&token={token}&status=143" if token else ""))
         sys.exit()
-    if news.get("token") == token:
+    if news.get("token") == token and news["clock_ns"] > done:  # A revoke may be behind the lines of the last step.
         if news["clock_ns"] <= time.clock_gettime_ns(CLOCK_BOOTTIME) < news["valid_until_ns"]:
             print("a short step with token", token, flush=True)
+            done = time.clock_gettime_ns(CLOCK_BOOTTIME)
 sys.exit(f"The session is over. The node said last: {line.decode()}")
