@@ -5,7 +5,7 @@
 # drain_and_restart UNIT: prints how an operator restarts that unit without a loss.
 drain_and_restart() {
     echo "Run \`bellwether drain\`, because a restart interrupts a running job, and then \`systemctl restart $1\`" \
-        '(see docs/maintenance.md)'
+        'if the drain succeeds without a warning (see docs/maintenance.md)'
 }
 
 # A voter that has just started is "activating" for a lease, and runs the old program, too.

@@ -196,8 +196,8 @@ install_all() {
     echo "$manual/docs/install.md shows how to start a node."
     for program in bellwetherd bellwether; do
         pids=$(old_processes_of $program | xargs)
-        [ -z "$pids" ] || say "not upgraded yet: drain this host, because a restart interrupts a running job. Then \
-restart these processes, which still run the old $program: $pids"
+        [ -z "$pids" ] || say "not upgraded yet: drain this host, because a restart interrupts a running job. If \
+the drain succeeds without a warning, restart these processes, which still run the old $program: $pids"
     done
 }
 

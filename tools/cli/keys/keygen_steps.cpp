@@ -233,9 +233,8 @@ KeygenReport use_new_keys(const KeyedMesh& mesh, const std::vector<std::string>&
         with_commas(names);
     if (is_for_workers(mesh, names)) {
         report.next = "give " + node::workers_secret_file(mesh.config()).string() +
-                      " to all workers, and reload them, or drain and replace them; when `bellwether workers` shows "
-                      "none with the old "
-                      "key, run --drop-old-key workers";
+                      " to all workers, and reload them, or drain and replace them. Drain a distant worker before "
+                      "its reload, too. When `bellwether workers` shows none with the old key, run --drop-old-key workers";
     }
     return report;
 }
