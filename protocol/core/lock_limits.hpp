@@ -5,32 +5,27 @@
 // waits, and the node needs no deadline for it.
 #pragma once
 
-#include <algorithm>
 #include <cstddef>
 #include <map>
 #include <string>
+#include <vector>
 
 #include "protocol/election/election.hpp"
 
 namespace bellwether::protocol {
 
-// Each name stays in all heartbeats for a lease after its release, and each change publishes all names. With a lease of
-// 18 s, a mesh bears 30 new names a second, but not 75.
-inline constexpr int burst_of_lock_names = 20;
-inline constexpr int lock_names_a_second = 8;
-inline constexpr Duration time_for_a_lock_name = Duration{1s} / lock_names_a_second;
+class LockLimits {
+public:
+    using Elections = std::map<ElectionName, Election>;
 
-// A token bucket in one number: at `paid_at`, all names that were begun so far have had their time.
-[[nodiscard]] inline bool may_begin_lock_name(Time paid_at, Time now) {
-    return paid_at <= now + (burst_of_lock_names - 1) * time_for_a_lock_name;
-}
-[[nodiscard]] inline Time after_new_lock_name(Time paid_at, Time now) {
-    return std::max(paid_at, now) + time_for_a_lock_name;
-}
-[[nodiscard]] std::string too_many_new_lock_names();
+    // Returns why a call for this lock has to wait. If it need not, this returns "" and counts the call.
+    [[nodiscard]] std::string admit(const ElectionName& name, const Host& host, const Elections& elections,
+                                    std::size_t free_sessions);
 
-// Why one more call for this lock would take room that other work needs; "" if it would not.
-[[nodiscard]] std::string lack_of_room_for_lock(const std::map<ElectionName, Election>& elections,
-                                                const ElectionName& name, std::size_t free_sessions, Duration lease);
+private:
+    // A token bucket in one number: by then, all names that were begun so far have had their time.
+    Time paid_at_ = long_ago;
+    std::vector<ElectionName> recent_;  // The names that were locked last, the oldest first.
+};
 
 }  // namespace bellwether::protocol

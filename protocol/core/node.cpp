@@ -59,7 +59,9 @@ bool is_mere_sign_of_life(const Election& election, const SessionEvent& event) {
 }  // namespace
 
 Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens, const LastCounts& last_counts)
-    : host_(setup, in_effect(stored, setup), now), own_work_{std::make_unique<OwnWork>(setup.trial)} {
+    : host_(setup, in_effect(stored, setup), now),
+      own_work_{std::make_unique<OwnWork>(setup.trial)},
+      lock_limits_{std::make_unique<LockLimits>()} {
     floor_on_disk_ = host_.floor;
     host_.last_tokens = std::move(last_tokens);
     if (host_.is_worker()) uplink_ = std::make_unique<Uplink>(Uplink{.began_at = now});
@@ -82,7 +84,10 @@ Node::Node(const Setup& setup, const Durable& stored, Time now, LastTokens last_
 }
 
 Node::Node(const Node& other)
-    : NodeState{other}, host_(other.host_), own_work_{std::make_unique<OwnWork>(*other.own_work_)} {
+    : NodeState{other},
+      host_(other.host_),
+      own_work_{std::make_unique<OwnWork>(*other.own_work_)},
+      lock_limits_{std::make_unique<LockLimits>(*other.lock_limits_)} {
     if (other.reception_) reception_ = std::make_unique<Reception>(*other.reception_);
     if (other.uplink_) uplink_ = std::make_unique<Uplink>(*other.uplink_);
     if (other.orders_) orders_ = std::make_unique<Orders>(*other.orders_);
@@ -202,6 +207,11 @@ void Node::join(SessionId id, const SessionJoin& wish) {
     const Election* known = find(wish.election);
     const ElectionSettings* settings = known != nullptr ? &known->settings() : declared_settings(wish.election.view());
     const std::size_t limit = host_.is_worker() ? max_elections_of_workers : max_elections;
+    const auto lack_for_lock = [&] {
+        const std::size_t free_sessions = host_.is_worker() ? max_sessions_of_worker - sessions_without_shards()
+                                                            : max_sessions - host_.sessions.size();
+        return lock_limits_->admit(wish.election, host_, elections_, free_sessions);
+    };
     if (!host_.may_lead()) {
         refuse("observer", "this node is an observer: its host can not lead");
     } else if (host_.leaving) {
@@ -219,7 +229,7 @@ void Node::join(SessionId id, const SessionJoin& wish) {
     } else if (!has_room_for_set(elections_, wish, host_.params().lease, limit)) {
         refuse("limit", "with " + amount(wish.shards, "more shard") + " this node would have more than its " +
                             text(limit) + " elections in use: use fewer names or shards, or a second mesh");
-    } else if (const std::string lack = wish.is_lock ? admit_lock(wish.election) : ""; !lack.empty()) {
+    } else if (const std::string lack = wish.is_lock ? lack_for_lock() : ""; !lack.empty()) {
         refuse("limit", lack);
     } else if (Election* election = find_or_create(wish.election); election == nullptr) {
         refuse("limit", "this node has " + text(max_elections) + " elections in use, as many as it may");
@@ -237,17 +247,6 @@ void Node::join(SessionId id, const SessionJoin& wish) {
         refuse("bad_request", "the grace " + objection);
     }
     host_.end_session(id);
-}
-
-// Returns why the lock has to wait. If it need not, a new name is counted.
-std::string Node::admit_lock(const ElectionName& name) {
-    const bool is_new = !elections_.contains(name);
-    if (is_new && !may_begin_lock_name(lock_names_paid_at_, host_.now)) return too_many_new_lock_names();
-    const std::size_t free_sessions =
-        host_.is_worker() ? max_sessions_of_worker - sessions_without_shards() : max_sessions - host_.sessions.size();
-    std::string lack = lack_of_room_for_lock(elections_, name, free_sessions, host_.params().lease);
-    if (is_new && lack.empty()) lock_names_paid_at_ = after_new_lock_name(lock_names_paid_at_, host_.now);
-    return lack;
 }
 
 Election* Node::find_or_create(const ElectionName& name) {

@@ -4,7 +4,6 @@
 #include <map>
 #include <memory>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "protocol/core/agenda.hpp"
@@ -17,6 +16,7 @@
 
 namespace bellwether::protocol {
 
+class LockLimits;
 class OwnWork;
 struct Life;
 struct ListedWorker;
@@ -50,7 +50,6 @@ struct NodeState {
     Rehearsal self_test_;
     Term forgotten_term_{};  // The highest one. It is on disk: in its record, until the floor has it.
     bool has_tables_without_room_ = false;  // Saves each step a look at all tables.
-    Time lock_names_paid_at_ = long_ago;  // From then on, the locks of this host have their whole burst of new names.
 };
 
 class Node : NodeState {
@@ -85,7 +84,6 @@ private:
     void on(const Inspected& inspected) { host_.report = inspected.report; }
 
     void join(SessionId id, const SessionJoin& wish);
-    [[nodiscard]] std::string admit_lock(const ElectionName& name);
 
     void hear(const Heartbeat& heartbeat, bool repeats_list = false);  // Then it has none, and means the last one.
     void create_elections(const Heartbeat& heartbeat);
@@ -202,6 +200,7 @@ private:
     std::map<ElectionName, Election> elections_;
     Agenda agenda_;
     std::unique_ptr<OwnWork> own_work_;  // Never null. A pointer, because this header is installed and that one is not.
+    std::unique_ptr<LockLimits> lock_limits_;  // Likewise.
     std::unique_ptr<Reception> reception_;  // Of a voter that serves workers, or has.
     std::unique_ptr<Uplink> uplink_;  // Of a worker.
     std::unique_ptr<Orders> orders_;  // From the first one on that this voter gives, or that this worker takes.

@@ -19,7 +19,10 @@ Adviser Election::adviser() {
 void Election::hear_worker(const Life& life, const ElectionView& view) {
     const Heartbeat& news = life.peer.last;
     highest_term_ = std::max(highest_term_, view.term);
-    last_event_ = host_.now;
+    // A worker lists a lock for a while after its release. That must not keep the name from being forgotten (13.4).
+    const bool is_left_over = view.stands == Stands::none && view.eligible == Eligible::no && voter_.is_free() &&
+                              service_.service() == Service::no;
+    if (!is_left_over) last_event_ = host_.now;
     voter_.hear_letting_go(context(), news, view);
     if (view.stands == Stands::leading) {
         yield_to(worker_id, view.stands, view.term, view.priority);
@@ -118,6 +121,8 @@ void Election::hear_relay(const ElectionView& view, const ElectionView& before) 
     const WorkerNews heard = relayed_news(host_, view, before);
     if (heard == WorkerNews::letting_go) {
         leader_view_.pauses().hear_letting_go(term_of(said.token), said.reason, said.ran_on);
+        // A worker that waits gets few answers, so it may hear of a brief leader only when that one has let go.
+        if (term_of(said.token) > term_of(leader_view_.highest_claim())) note_leader();
         leader_view_.note_claim(said.token);
         if (term_of(said.token) != term_of(leader_view_.highest_claim())) return;
         leader_view_.note_parting(said.reason);

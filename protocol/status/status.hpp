@@ -404,9 +404,10 @@ struct Status {
     // It should have a leader, and has none. Paused work should have none, an unheard leader may lead, and the grant of
     // a lock may be on its way.
     [[nodiscard]] bool lacks_leader(const ElectionStatus& election) const;
-    // It has no leader, and needs none now.
+    // No process is a candidate for it anywhere, and none is required.
     [[nodiscard]] bool is_idle(const ElectionStatus& election) const {
-        return election.leader == nobody && election.unheard_leader == nobody && !lacks_leader(election);
+        return election.leader == nobody && election.unheard_leader == nobody && !lacks_leader(election) &&
+               (!election.may_await_grant() || is_scheduled(election));
     }
 };
 

@@ -4,6 +4,8 @@ import os
 
 import harness
 from harness import holds, until
+from harness.manual import blocks
+from integration.clients.printed_lock import take_turns_with_run
 
 PATIENT = '[local]\nsession_timeout = "1h"'
 HOLD = "sh", "-c", "echo begun; exec sleep 600"
@@ -92,6 +94,14 @@ class OnAWorker(_Calls):
         self.other, self.host = mesh["a"], mesh.worker("one")
         self.host.start()
         self.host.until_ready()
+
+
+class InCode(harness.TestCase):
+    def test_the_two_blocks_of_the_page_share_their_lock(self):
+        code, = blocks("docs/locks.md", "python")
+        program = f"import bellwether\ndef migrate_database(token): print('with token', token)\n{code}"
+        package = {"PYTHONPATH": str(harness.ROOT / "client/python")}
+        take_turns_with_run(self, "migrate", lambda host: host.spawn(harness.PYTHON, "-B", "-c", program, env=package))
 
 
 class LongWaits(harness.TestCase):

@@ -43,7 +43,7 @@ void Inspector::describe(Canon& out, const Node& node) {
     const auto& [floor_write, floor_on_disk, new_state_write, published_at, shown_votes, shown_new, drain_commands,
                  drained_before, answers_after_write, drain_write, left, later_life, last_write_of_life, leads, refused,
                  coming_list, list_write, settled_from, kept, gauge, is_count_new, shown_cannot_win, self_test,
-                 forgotten_term, has_tables_without_room, lock_names_paid_at] = static_cast<const NodeState&>(node);
+                 forgotten_term, has_tables_without_room] = static_cast<const NodeState&>(node);
     describe(out, host);
     if (node.reception_) describe(out, *node.reception_, host);
     if (node.uplink_) describe(out, *node.uplink_, host);

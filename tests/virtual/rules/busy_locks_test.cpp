@@ -21,7 +21,7 @@ using namespace std::chrono_literals;
 
 class BusyLocks : public testing::Test {
 protected:
-    // A thread that holds its lock for 5 ms, and asks again at once.
+    // A thread that holds its lock for 5 ms, and then asks again.
     struct Taker {
         Id host{};
         std::string lock{};
@@ -30,7 +30,9 @@ protected:
         Duration held{};
     };
 
-    BusyLocks() { mesh.elapse(3s); }
+    explicit BusyLocks(const Params& params = {}) : mesh{{.params = params, .keeps_story = false}} {
+        mesh.elapse(10 * params.lease);
+    }
 
     SessionId call(Id host, const std::string& lock) {
         return mesh.campaign(host, {.election = lock, .priority = 1, .is_of_package = true, .is_lock = true});
@@ -42,16 +44,18 @@ protected:
         }
     }
 
-    void take_turns(Duration span) {
+    void take_turns(Duration span, Duration longest_pause = 0ms) {
         for (const TrueTime end = mesh.now() + span; mesh.now() < end;) {
             mesh.elapse(1ms);
             for (Taker& taker : takers) {
+                if (mesh.now() < taker.asked_at) continue;
+                if (taker.session == SessionId{}) taker.session = call(taker.host, taker.lock);
                 longest_wait = std::max<Duration>(longest_wait, mesh.now() - taker.asked_at);
                 if (!mesh.acts(taker.session) || (taker.held += 1ms) < 5ms) continue;
                 ASSERT_THAT(mesh.process(taker.session).heard<session::Revoke>(), testing::IsEmpty());
-                ++turns[taker.lock][taker.host];
+                const int turn = ++turns[taker.lock][taker.host];
                 mesh.resign(taker.session);
-                taker = {taker.host, taker.lock, call(taker.host, taker.lock), mesh.now()};
+                taker = {taker.host, taker.lock, {}, mesh.now() + longest_pause * ((turn * 7 + taker.host) % 11) / 10};
             }
         }
     }
@@ -98,7 +102,7 @@ protected:
         return forecast.without_leader.empty() && forecast.survivable_failures > 0;
     }
 
-    WorkerMesh mesh{{.keeps_story = false}};
+    WorkerMesh mesh;
     std::vector<Id> voters{1, 2, 3};
     std::vector<Id> workers{mesh.add_worker("one"), mesh.add_worker("two"), mesh.add_worker("three")};
     std::vector<Taker> takers;
@@ -187,6 +191,46 @@ TEST_F(BusyLocks, AHostBeginsABurstOfNewNamesAndThenEightASecond) {
     }
 }
 
+TEST_F(BusyLocks, OnlyTheLast64NamesOfAHostAreNotNew) {
+    const auto begin = [&](int user) {
+        const SessionId session = call(1, "user-" + std::to_string(user));
+        if (refusal_of(session).empty()) mesh.resign(session, {.is_unused = true});
+        return refusal_of(session).empty();
+    };
+    for (int user = 0; user < 100; ++user) {
+        mesh.elapse(125ms);
+        ASSERT_TRUE(begin(user));
+    }
+    for (int user = 36; user < 100; ++user) EXPECT_TRUE(begin(user));
+    int begun = 0;
+    for (int user = 0; user < 36; ++user) begun += begin(user) ? 1 : 0;
+    EXPECT_EQ(begun, 19);
+}
+
+class BusyLocksWithLongTimers : public BusyLocks {
+protected:
+    BusyLocksWithLongTimers() : BusyLocks{{.heartbeat = 200ms, .lease = 6s, .campaign_timeout = 2s}} {}
+};
+
+TEST_F(BusyLocksWithLongTimers, AVoterMayForgetANameALeaseAfterAWorkerHasReleasedIt) {
+    // Each new name comes first in the list of its worker, and so moves all others.
+    for (std::size_t name = 999; name > 700; --name) {
+        const SessionId session = call(workers[name % 3], "order-" + std::to_string(name));
+        mesh.elapse_until(acts(session));
+        mesh.resign(session);
+        mesh.elapse(125ms);
+    }
+    EXPECT_LT(mesh.status(1).elections.size(), 128U + 6 * 8 + 10);
+}
+
+TEST_F(BusyLocksWithLongTimers, AWorkerThatMissesABriefLeaderDoesNotHoldUpTheNextTurns) {
+    // This worker hears of the others only after they have let go.
+    for (const Id voter : voters) mesh.delay(workers[0], voter, 8ms);
+    add_takers(workers, 1, "db");
+    take_turns(3s, 12ms);
+    expect_a_quarter_each(workers);
+}
+
 TEST_F(BusyLocks, WaitersLeaveSessionsToOtherLocksAndOtherWork) {
     const Id worker = workers[0];
     EXPECT_EQ(fill(worker, "first"), 40);
@@ -222,6 +266,8 @@ TEST_F(BusyLocks, TheirOrdinaryLifeIsNoFindingAndFailsNoForecast) {
         if (look % 10 == 0) call(look % 20 == 0 ? Id{2} : workers[1], "new" + std::to_string(look));
         take_turns(1ms);
         for (const Id voter : voters) ASSERT_TRUE(passes_forecast(voter)) << look;
+        const ElectionStatus alone = mesh.election(1, "alone");
+        ASSERT_FALSE(alone.sessions > 0 && mesh.status(1).is_idle(alone)) << look;
         for (const Id host : mesh.nodes()) ASSERT_THAT(codes_on(host), testing::IsEmpty()) << look;
     }
 }
