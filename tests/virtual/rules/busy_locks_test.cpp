@@ -51,7 +51,8 @@ protected:
                 if (mesh.now() < taker.asked_at) continue;
                 if (taker.session == SessionId{}) taker.session = call(taker.host, taker.lock);
                 longest_wait = std::max<Duration>(longest_wait, mesh.now() - taker.asked_at);
-                if (!mesh.acts(taker.session) || (taker.held += 1ms) < 5ms) continue;
+                if (mesh.acts(taker.session)) taker.held += 1ms;
+                if (taker.held < 5ms) continue;
                 ASSERT_THAT(mesh.process(taker.session).heard<session::Revoke>(), testing::IsEmpty());
                 const int turn = ++turns[taker.lock][taker.host];
                 mesh.resign(taker.session);

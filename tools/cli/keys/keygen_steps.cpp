@@ -232,9 +232,10 @@ KeygenReport use_new_keys(const KeyedMesh& mesh, const std::vector<std::string>&
         "two leases pass, wait for all links with `bellwether status --wait 2m`, undrain it, and run --drop-old-key " +
         with_commas(names);
     if (is_for_workers(mesh, names)) {
-        report.next = "give " + node::workers_secret_file(mesh.config()).string() +
-                      " to all workers, and reload them, or drain and replace them. Drain a distant worker before "
-                      "its reload, too. When `bellwether workers` shows none with the old key, run --drop-old-key workers";
+        report.next =
+            "give " + node::workers_secret_file(mesh.config()).string() +
+            " to all workers, and reload them, or drain and replace them. Drain a distant worker before "
+            "its reload, too. When `bellwether workers` shows none with the old key, run --drop-old-key workers";
     }
     return report;
 }
