@@ -90,7 +90,7 @@ class Causes(harness.SteadyCase):
         a.cli("pause", "mailer", "--force", "--reason", "deploy\nERROR \x1b[31m")
         said = a.run(harness.PYTHON, "-B", "-c", "import bellwether; bellwether.lead('mailer', timeout=2).__enter__()",
                      env={"PYTHONPATH": str(harness.ROOT / "client/python")}, status=1).err
-        self.assertIn(r"deploy\x0aERROR \x1b[31m", said.splitlines()[-1])
+        self.assertIn(r"deploy\nERROR \x1b[31m", said.splitlines()[-1])
 
     def gives_up(self, node, *options):
         return node.run(*RUN, "--wait", "2s", *options, "--", "true", status=124).err
