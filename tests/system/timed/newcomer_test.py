@@ -231,7 +231,9 @@ class WhileItRuns(_OwnFile):
     def test_it_starts_no_node_after_mesh_sh_has_stopped_them(self) -> None:
         self.write(nodes="a")
         self.mesh_sh("up")
+        daemon = Path("/proc", (self.home / "m/mine/pid/a").read_text().split()[0], "exe")
         script = self.start_script("10s")
+        harness.until(lambda: not daemon.exists(), "the script has sent the signal that it has announced")
         script.send_signal(signal.SIGSTOP)
         self.mesh_sh("down")
         self.assertEqual(script.stop(signal.SIGCONT), 1)

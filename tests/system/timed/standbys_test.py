@@ -47,7 +47,9 @@ class AfterAMinute(harness.SteadyCase):
             waiter.until_says("this host reaches no majority of the voters; waiting")
             self.assertEqual(waiter.output().count("; waiting"), 2, waiter.output())
 
-    def test_a_standby_logs_no_lack_of_a_majority_while_its_daemon_restarts(self):
+
+class RestartOfTheDaemon(harness.TestCase):
+    def test_a_standby_logs_no_lack_of_a_majority(self):
         a, b, _ = mesh = self.mesh(lease=3)
         service = mesh.job("web").run_on(a)
         service.working()
