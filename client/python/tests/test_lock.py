@@ -80,8 +80,9 @@ class WorkTest(_Case):
     def test_after_a_stall_the_call_waits_for_the_word_of_the_daemon(self):
         self.patch(_lead.log, "warning")
         with self.assertRaisesRegex(bellwether.Interrupted, "silent"), self.granted() as held:
-            now = _platform.now
-            self.patch(_platform, "now", lambda: now() + 3600)
+            # Only this thread sees the stall. The thread that reads would be right to say "expired" if it saw it first.
+            now, this = _platform.now, threading.get_ident()
+            self.patch(_platform, "now", lambda: now() + 3600 * (threading.get_ident() == this))
             self.pool.submit(lambda: eventually(lambda: held._awaiting) and self.node.lose("silent"))
 
     def test_stuck_work_is_interrupted(self):
