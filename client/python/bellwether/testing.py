@@ -301,6 +301,7 @@ class FakeNode:
 
 class _Server(socketserver.ThreadingTCPServer):
     daemon_threads = True
+    request_queue_size = socket.SOMAXCONN  # With the default of 5, the waiters of a lock could shut out its release.
 
     def __init__(self, node: FakeNode) -> None:
         self.node = node
