@@ -149,8 +149,9 @@ func TestALockThatAnotherNodeHoldsTimesOutOrIsCancelled(t *testing.T) {
 	hasty := election
 	hasty.Timeout = 300 * time.Millisecond
 	start := time.Now()
-	expectError(t, hasty.Lock(ctx, nothing), bellwether.ErrTimeout, "another call holds")
+	expectError(t, hasty.Lock(ctx, nothing), bellwether.ErrTimeout, "the lock in time")
 	expect(t, time.Since(start) >= hasty.Timeout, true)
+	expectError(t, election.TryLock(ctx, nothing), bellwether.ErrTimeout, "another call holds")
 	cancel()
 	expectError(t, <-endless, context.Canceled, "")
 }

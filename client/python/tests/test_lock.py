@@ -177,10 +177,11 @@ class WaitTest(_Case):
         self.patch(_lead.log, "warning")
         call = self.pool.submit(self.token_of)
         eventually(lambda: self.node._candidates)
-        first = self.node._candidates[0]
-        first.write(testing._line(event="granted", token=7, **testing._lease(3600))
-                    + testing._line(event="revoke", token=7, reason="shutdown"))
-        eventually(lambda: first not in self.node._candidates)
+        with self.node._changed:  # The fake holds it until it has sent the head of its answer.
+            first = self.node._candidates[0]
+            first.write(testing._line(event="granted", token=7, **testing._lease(3600))
+                        + testing._line(event="revoke", token=7, reason="shutdown"))
+        self.assertTrue(eventually(lambda: first not in self.node._candidates))
         self.assertEqual(self.node.grant(), call.result(PATIENCE))
 
     def test_the_call_tries_again_in_silence_after_a_limit(self):
@@ -208,6 +209,7 @@ class WaitTest(_Case):
         self.assertIn("waiting for the lock", logs.output[0])
 
     def test_stop_ends_the_wait(self):
+        self.patch(_session, "LONGEST_JOIN", PATIENCE)
         call = self.pool.submit(self.token_of)
         eventually(lambda: self.node._candidates)
         self.stop.set()

@@ -265,8 +265,10 @@ public class WithFakeNode {
         node.announce("b", Map.of());
         BellwetherException error = thrown(BellwetherException.class,
                 () -> orders.timeout(Duration.ofMillis(300)).lock(Leadership::token));
-        expect(error.code() + ": " + error.getMessage(),
-                "timeout: this call did not get the lock within 0.3 s: another call holds the lock \"orders\"");
+        // After a stall, the call may not have heard of the holder yet. A try-lock waits for that.
+        expect(error.code() + ": " + error.getMessage().split(":")[0],
+                "timeout: this call did not get the lock within 0.3 s");
+        expect(orders.tryLock(this::sleep), false);
         thrown(IllegalArgumentException.class, () -> orders.priority(7).lock(Leadership::token));
     }
 
