@@ -93,7 +93,7 @@ func (n *Node) Grant() uint64 {
 // GrantShard waits until a process calls LeadShards, and gives it that shard. It returns the token.
 func (n *Node) GrantShard(shard int) uint64 {
 	n.t.Helper()
-	holder := n.awaitStream("no process wants to lead, or its lock is not free", func() *stream { return n.next(shard) })
+	holder := n.awaitStream("no process wants to lead", func() *stream { return n.next(shard) })
 	if shard >= holder.shards || shard < 0 && holder.shards > 0 {
 		n.t.Fatalf("bellwethertest: the process stands for %d shards: use Grant for none, and GrantShard from 0 on",
 			holder.shards)

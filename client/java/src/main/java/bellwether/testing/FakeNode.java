@@ -100,7 +100,7 @@ public final class FakeNode implements AutoCloseable {
      */
     public synchronized long grantShard(int shard) {
         Grant grant = new Grant();
-        await(() -> next(shard).isPresent(), "no process wants to lead, or its lock is not free");
+        await(() -> next(shard).isPresent(), "no process wants to lead");
         grant.holder = next(shard).orElseThrow();
         grant.shard = shard;
         long shards = grant.holder.number("shards");
