@@ -132,6 +132,10 @@ class MixedWith0a06a2cd(MixedWithb5445a6e):
     RELEASE = "0a06a2cd"
 
 
+class MixedWith1025c457(MixedWithb5445a6e):
+    RELEASE = "1025c457"
+
+
 class StateOf70c10ed(_State):
     RELEASE = "70c10ed"
 
@@ -241,6 +245,10 @@ class StateOf0a06a2cd(StateOfd66b8d2):
     RELEASE = "0a06a2cd"
 
 
+class StateOf1025c457(StateOfd66b8d2):
+    RELEASE = "1025c457"
+
+
 class WorkersWithb5445a6e(harness.TestCase):
     RELEASE = "b5445a6e"
 
@@ -296,6 +304,10 @@ class WorkersWith14eacee8(WorkersWithb5445a6e):
 
 class WorkersWith0a06a2cd(WorkersWithb5445a6e):
     RELEASE = "0a06a2cd"
+
+
+class WorkersWith1025c457(WorkersWithb5445a6e):
+    RELEASE = "1025c457"
 
 
 class LocksWith6aab6649(harness.SteadyCase):
