@@ -1,10 +1,10 @@
 """Workers with distinct names come and go, in waves. Each wave takes the shards from the one before.
 
-Half of each wave is killed, and the other half is stopped. Afterwards each voter has the descriptors and the metric
-series that it had after two waves of warming up. Its memory is at most a tenth above what it had then or at its start,
-whichever is more. Its history keeps to the limit.
+Half of each wave is killed, and the other half is stopped. The first waves fill the history, because a voter's memory
+grows until then. After the later waves, each voter has the descriptors and the metric series that it had before them,
+and at most a tenth more memory. Its history keeps to the limit.
 
-BELLWETHER_LONG=1 plays 1,000 workers in place of 100, and BELLWETHER_LEASE=1 suits a quiet host.
+BELLWETHER_LONG=1 plays 1,000 later workers in place of 100, and BELLWETHER_LEASE=1 suits a quiet host.
 """
 
 import os
@@ -24,7 +24,8 @@ WAVES = 40 if os.environ.get("BELLWETHER_LONG") else 4
 LEASE = float(os.environ.get("BELLWETHER_LEASE", 3))
 WAVE = 25
 SHARDS = 48
-HISTORY_LIMIT = 5000
+HISTORY_LIMIT = 5250  # Then a node drops at least 250 records at once.
+FILLING_WAVES = 28  # Each wave leaves four records for each shard.
 SETTLING_S = 20  # A daemon completes its history, and gives free memory back, only after some seconds.
 COMMAND = "echo $BELLWETHER_SHARD $BELLWETHER_NODE >>journal; exec sleep infinity"
 
@@ -61,18 +62,17 @@ class ManyWorkers(harness.TestCase):
         self.host = mesh.worker("host")  # All workers run there.
         (self.host.home / "journal").touch()
         self.present = {}
-        at_start = list(map(use_of, mesh))
-        before = self.use_after(["first", "second"])
+        before = self.use_after([f"filling{number}" for number in range(FILLING_WAVES)])
         begin = time.monotonic()
         after = self.use_after([f"wave{number}" for number in range(WAVES)])
         owners = {name for _, name in self.starts() if name.startswith("wave")}
         print(f"{WAVES * WAVE} workers in {time.monotonic() - begin:.0f} s, of which {len(owners)} led shards")
-        for voter, start, first, last in zip(mesh, at_start, before, after):
-            print(f"{voter} at its start: {start}\n{voter} before: {first}\n{voter} after:  {last}")
+        for voter, first, last in zip(mesh, before, after):
+            print(f"{voter} before: {first}\n{voter} after:  {last}")
             with self.subTest(voter):
                 self.assertEqual(last.descriptors, first.descriptors)
                 self.assertEqual(last.series, first.series)
-                self.assertLessEqual(last.memory_kb, 1.1 * max(start.memory_kb, first.memory_kb))
+                self.assertLessEqual(last.memory_kb, 1.1 * first.memory_kb)
         mesh.stop()
         records = [records_of(voter) for voter in mesh]
         print(f"records in the histories: {records}")
