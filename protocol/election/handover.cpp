@@ -198,7 +198,7 @@ void Election::drive_handover(Leader& leader) {
         return;
     }
     if (handover.reason == Reason::session_ended) {
-        if (has_work() && leader.holder < max_holder) {
+        if (reason_to_let_go().empty() && leader.holder < max_holder) {
             leader.handover.reset();  // One stands again.
             return;
         }
@@ -249,8 +249,12 @@ void Election::lead_on(Leader& leader, const std::string& why) {
 
 void Election::depart(Leader& leader, NodeId heir, Reason reason) {
     assert(!voter_.is_free() && voter_.binding()->to == host_.self);
-    decide(
-        {.rule = Rule::handover_let_go, .peer = heir, .term = leader.term, .have = sessions_.size(), .reason = reason});
+    decide({.rule = Rule::handover_let_go,
+            .peer = heir,
+            .term = leader.term,
+            .have = sessions_.size(),
+            .reason = reason,
+            .word = reason == Reason::session_ended ? reason_to_let_go() : ""});
     const bool involves_worker = heir != nobody && (host_.is_worker() || host_.means_workers(heir));
     const Duration patience = involves_worker ? host_.params().time_to_relay() : host_.campaign_timeout();
     departure_ = Departure{.heir = heir,

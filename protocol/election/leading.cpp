@@ -86,7 +86,8 @@ void Election::drive_leading(Leader& leader) {
         leader.handover = HandOver{.reason = Reason::no_quorum, .phase = HandOver::Phase::expiring};
     }
     // A hand-over for lack of a session ends without a word when one stands again, so no further round would follow.
-    const bool was_handing_over = leader.handover && (leader.handover->reason != Reason::session_ended || !has_work());
+    const bool was_handing_over =
+        leader.handover && (leader.handover->reason != Reason::session_ended || !reason_to_let_go().empty());
     if (leader.handover) {
         drive_handover(leader);
     }

@@ -51,28 +51,42 @@ bool Election::awaits_better_host() const {
     });
 }
 
-// No hand-over interrupts a scheduled job (19.7). So a host begins none if it is drained or unfit, or if a host of
-// higher priority has a call, too.
-bool Election::has_work() const {
+// Why this leader should step down although its lease runs, in words for the debug log. The first rule that applies
+// gives the reason. The result is "" if a session of this host may keep the token or get the next one.
+std::string_view Election::reason_to_let_go() const {
     const Session* first = sessions_.front();
-    if (first == nullptr) return false;
-    // 20.2. If two counts have begun at the same moment, the higher one gives way.
+    if (first == nullptr) return "no candidate is left here";
+    // Two hosts may have begun a set of shards with different counts, and the two splits of the work must not both run.
+    // So this host begins no work while it hears another count, and ends its work if that count is lower (20.2).
     if (const auto rival = rival_count(); rival && (sessions_.holder() == nullptr || rival->count < first->shards))
-        return false;
-    // 25.8. The next process of this host would probably fail, too.
-    const bool has_failed_again = sessions_.repeated_failure() == std::get<Leader>(role_).token();
-    // 11.16. A process whose own check does not pass is a last resort, also on the host that leads already.
-    const bool is_last_choice = has_failed_again || first->condition.health != Health::passes;
-    if (is_last_choice && sessions_.holder() == nullptr && relief() != nobody) return false;
-    if (sessions_.holder() != nullptr) return true;
-    if (first->is_job) return !is_drained() && condition().health == Health::passes && preemptor() == nobody;
+        return "another host runs this set with another count of shards";
+    if (sessions_.holder() != nullptr) return "";  // No rule below interrupts work that has begun.
+
+    // Work that keeps failing on this host, or whose own check does not pass, would probably fail again. So such work
+    // starts here only if no other host can take over (25.8, 11.16).
     const auto& leader = std::get<Leader>(role_);
+    const bool has_failed_again = sessions_.repeated_failure() == leader.token();
+    const bool is_last_choice = has_failed_again || first->condition.health != Health::passes;
+    if (is_last_choice && relief() != nobody)
+        return has_failed_again ? "the work keeps failing here" : "the check of the work does not pass here";
+
+    // A hand-over waits for a scheduled job to end, so no job begins on a host that should hand over (19.7).
+    if (first->is_job) {
+        if (is_drained()) return "this host is drained";
+        if (condition().health != Health::passes) return "a check does not pass here";
+        return preemptor() == nobody ? "" : "a host of higher priority has a call, too";
+    }
+
+    // A host with several callers always has one that waits, so without turns it would keep a lock for ever (19.19).
     const bool follows_lock = leader.has_held && sessions_.was_lock();
-    // 19.19. A host with several callers always has one that waits, so it would keep the lock for ever.
-    if (follows_lock && host_.now >= leader.end_of_turn() && relief() != nobody) return false;
-    // 19.17. A drain or a removal has waited for the last holder of a lock, and must not find the next one in its way.
-    if (first->is_lock || follows_lock) return !is_drained() && (!leaves_voters() || relief() == nobody);
-    return true;
+    if (follows_lock && host_.now >= leader.end_of_turn() && relief() != nobody) return "the turn of this host is over";
+    // A drain, or the removal of this voter, waits for the holder of a lock. That wait would never end if the next
+    // caller got the lock at once (19.17).
+    if (first->is_lock || follows_lock) {
+        if (is_drained()) return "this host is drained";
+        if (leaves_voters() && relief() != nobody) return "this host leaves the voters";
+    }
+    return "";
 }
 
 // The first that stands has the token; without any, leadership goes where one does.
@@ -82,7 +96,7 @@ void Election::drive_holding(Leader& leader) {
         leader.handover = HandOver{.reason = reason, .phase = HandOver::Phase::expiring};
         drive_handover(leader);
     };
-    if (!has_work()) return hand_over(Reason::session_ended);
+    if (!reason_to_let_go().empty()) return hand_over(Reason::session_ended);
     if (is_paused()) {  // 24.3
         if (!runs_job()) hand_over(Reason::drain);
         return;

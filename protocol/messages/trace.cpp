@@ -51,6 +51,7 @@ std::string heir(const NamedDecision& d) {
 
 std::string cause_of_letting_go(const NamedDecision& d) {
     const std::string cause = d.reason != Reason::session_ended ? heir(d)
+                              : !d.word.empty()                 ? std::string{d.word}
                               : d.have == 0                     ? cause_of_handover(d)
                                                                 : "no token is left for the next session";
     return cause + ", the last deadline has passed";
