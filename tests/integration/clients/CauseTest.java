@@ -4,8 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** A cause is logged after a minute and when it changes, but not by a job, nor in the first 5 s of a stream. */
+/**
+ * A cause is logged after a minute and when it changes, but not by a job, nor in the first 5 s of a stream. Its word is
+ * always that of the present cause.
+ */
 final class CauseTest {
+    private static final long SECOND = 1_000_000_000;
     private static final List<String> STORY = List.of("0 joined -", "1 pending no_majority", "2 pending drained",
             "59 alive -", "60 alive -", "61 alive -", "62 pending of_a_later_version", "63 pending not_leading",
             "64 pending drained", "65 granted -");
@@ -22,10 +26,15 @@ final class CauseTest {
         expect(List.of(), logOf(STORY, true, false));
         expect(List.of("105 waiting to lead: drained"), logOf(RESTART, false, false));
         expect(List.of("105 waiting for the lock: drained"), logOf(RESTART, false, true));
+        expect(List.of("", "no_majority", "drained", "drained", "drained", "drained", "of_a_later_version", "",
+                "drained", ""), reasonsOf(STORY, 0));
+        expect(List.of("held", "limit", "paused", ""),
+                reasonsOf(List.of("0 pending held", "1 lost limit", "2 lost paused", "3 lost silent"), 0));
+        expect(List.of("no_daemon"), reasonsOf(List.of("0 pending held"), 4));
     }
 
     private static void expect(List<String> wanted, List<String> logged) {
-        if (!logged.equals(wanted)) throw new AssertionError("the log has " + logged + ", and not " + wanted);
+        if (!logged.equals(wanted)) throw new AssertionError("the story gives " + logged + ", and not " + wanted);
     }
 
     private static List<String> logOf(List<String> story, boolean isJob, boolean isLock) {
@@ -33,11 +42,22 @@ final class CauseTest {
         String[] second = {""};
         Cause cause = new Cause(isJob, isLock, 0, text -> logged.add(second[0] + " " + text));
         for (String line : story) {
-            String[] words = line.split(" ");
-            second[0] = words[0];
-            cause.hear(new Line(Map.of("event", words[1], "reason", words[2], "text", words[2])),
-                    Long.parseLong(words[0]) * 1_000_000_000);
+            second[0] = line.split(" ")[0];
+            tell(cause, line);
         }
         return logged;
+    }
+
+    private static List<String> reasonsOf(List<String> story, long secondsLater) {
+        Cause cause = new Cause(false, true, 0, text -> { });
+        return story.stream().map(line -> cause.reason(tell(cause, line) + secondsLater * SECOND)).toList();
+    }
+
+    // Returns the time of the line.
+    private static long tell(Cause cause, String line) {
+        String[] words = line.split(" ");
+        long now = Long.parseLong(words[0]) * SECOND;
+        cause.hear(new Line(Map.of("event", words[1], "reason", words[2], "text", words[2])), now);
+        return now;
     }
 }

@@ -14,7 +14,8 @@ final class LockWaitTest {
         expectEnd(0, 500, "joined -", "pending of_a_later_version", "alive -");
         expectEnd(0, 5000, "pending held", "pending not_leading");
         expectEnd(0, 200, "pending held", "pending not_leading", "pending held");
-        expectEnd(0, 200, "lost limit");
+        expectEnd(0, 5000, "lost limit");
+        expectEnd(0, 800, "lost limit", "joined -", "pending held");
         expectEnd(400, 1000, "lost limit", "joined -");
         expectEnd(400, 400, "pending held");
         expectEnd(3000, 3000, "pending held", "pending not_leading");

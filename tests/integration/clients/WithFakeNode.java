@@ -69,6 +69,12 @@ public class WithFakeNode {
         throw new AssertionError("it has thrown no " + kind);
     }
 
+    private static String reasonOf(Runnable wait) {
+        BellwetherException error = thrown(BellwetherException.class, wait);
+        expect(error.code(), "timeout");
+        return error.reason();
+    }
+
     private static void onLog(Consumer<String> reader) {
         LOG.setFilter(entry -> {
             reader.accept(entry.getMessage());
@@ -275,13 +281,54 @@ public class WithFakeNode {
     void testALockTriesAgainAfterALimitAndLogsNothing() {
         BlockingQueue<String> log = new LinkedBlockingQueue<>();
         onLog(log::add);
-        CompletableFuture.runAsync(() -> node.lose("limit", "too many new names"));
-        expect(thrown(BellwetherException.class, () -> orders.tryLock(this::sleep)).getMessage(),
-                "this call did not get the lock within 0 s: too many new names");
         CompletableFuture<Long> call = CompletableFuture.supplyAsync(() -> orders.lock(Leadership::token));
         node.lose("limit", "too many new names");
         expect(node.grant(), call.join());
         expect(log.peek(), null);
+    }
+
+    void testATryLockWaitsThroughALimit() {
+        CompletableFuture<Boolean> call = CompletableFuture.supplyAsync(() -> orders.tryLock(lock -> { }));
+        for (int i = 0; i < 3; i++) node.lose("limit", "too many new names");
+        node.grant();
+        expect(call.join(), true);
+    }
+
+    void testAWaitThatGivesUpNamesItsPresentCause() {
+        Election hasty = orders.timeout(Duration.ofSeconds(2));
+        Runnable lock = () -> hasty.lock(Leadership::token);
+        Runnable once = () -> hasty.once(Duration.ofDays(1), this::sleep);
+        node.announce("b", Map.of());
+        expect(reasonOf(lock), "held");
+        CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS).execute(() -> node.announce(null, Map.of()));
+        expect(reasonOf(lock), "");
+        expect(reasonOf(once), "");
+        node.announce("b", Map.of());
+        CompletableFuture.delayedExecutor(300, TimeUnit.MILLISECONDS).execute(node::vanish);
+        expect(reasonOf(lock), "no_daemon");
+        expect(reasonOf(once), "no_daemon");
+        Throwable ofService = hasty.lead(this::sleep).completion().handle((none, error) -> error.getCause())
+                .toCompletableFuture().join();
+        expect(((BellwetherException) ofService).reason(), "no_daemon");
+    }
+
+    void testATryLockThatStaysAtALimitNamesIt() throws InterruptedException {
+        Thread refusals = new Thread(() -> {
+            while (!Thread.currentThread().isInterrupted()) node.lose("limit", "too many new names");
+        });
+        refusals.setUncaughtExceptionHandler((thread, interruptedWait) -> { });
+        refusals.start();
+        BellwetherException error = thrown(BellwetherException.class, () -> orders.tryLock(this::sleep));
+        refusals.interrupt();
+        refusals.join();
+        expect(error.reason() + ": " + error.getMessage(),
+                "limit: this call did not get the lock within 0 s: too many new names");
+    }
+
+    void testATryLockWhoseWorkHasBegunNeverReturnsFalse() {
+        CompletableFuture.runAsync(node::grant);
+        Election inner = orders.timeout(Duration.ofSeconds(2));
+        expect(reasonOf(() -> orders.tryLock(lock -> inner.lock(Leadership::token))), "held");
     }
 
     void testALeaderThatIsStoppedWhileItWaitsForALockHasNotFailed() throws InterruptedException {

@@ -6,14 +6,25 @@ public final class BellwetherException extends RuntimeException {
 
     /** The word for programs. */
     private final String code;
+    /** Why a wait has given up. */
+    private final String reason;
 
     BellwetherException(String code, String message) {
         this(code, message, null);
     }
 
     BellwetherException(String code, String message, Throwable cause) {
+        this(code, "", message, cause);
+    }
+
+    private BellwetherException(String code, String reason, String message, Throwable cause) {
         super(message, cause);
         this.code = code;
+        this.reason = reason;
+    }
+
+    static BellwetherException timeout(String reason, String message) {
+        return new BellwetherException("timeout", reason, message, null);
     }
 
     /**
@@ -26,5 +37,16 @@ public final class BellwetherException extends RuntimeException {
      */
     public String code() {
         return code;
+    }
+
+    /**
+     * Says what stood in the way when a wait gave up with the code {@code timeout}. {@code held} does not say that the
+     * holder will finish its work.
+     *
+     * @return the daemon's word at that moment, such as {@code held}, {@code paused}, {@code no_majority} or
+     *     {@code drained}; {@code limit}; or {@code no_daemon}. It is empty if no cause is known, and with other codes
+     */
+    public String reason() {
+        return reason;
     }
 }

@@ -5,15 +5,20 @@ import java.util.function.Consumer;
 
 /** Why a process does not lead yet. It follows the lines of one stream, which has one every second. */
 final class Cause {
+    static final String NO_DAEMON = "no_daemon";
+
     private static final long QUIET = 60_000_000_000L; // Nanoseconds. Most causes pass sooner, as at a mesh's start.
     private static final long QUIET_AFTER_JOIN = 5_000_000_000L; // A new daemon has not heard its peers yet.
     private static final Set<String> ORDINARY = Set.of("not_leading", "held");
+    private static final Set<String> TELLING_REFUSALS = Set.of("limit", "paused"); // Others only end a session.
 
     private final boolean isJob;
     private final String goal;
     private final Consumer<String> log;
     private long quietUntil;
     private String text = "the daemon does not answer";
+    private String reason = NO_DAEMON;
+    private long heardAt;
     private String logged = "";
 
     Cause(boolean isJob, boolean isLock, long waitsSince, Consumer<String> log) {
@@ -28,9 +33,22 @@ final class Cause {
         return text;
     }
 
+    /** The present cause as a word for programs. Unlike the text, the word also names the holder of a lock. */
+    String reason(long now) {
+        return now - heardAt > Connection.SILENCE ? NO_DAEMON : reason; // A daemon that hangs ends no cause.
+    }
+
     void hear(Line line, long now) {
         String event = line.text("event");
-        boolean namesCause = isJob || !ORDINARY.contains(line.text("reason"));
+        String word = line.text("reason");
+        heardAt = now;
+        reason = switch (event) {
+            case "joined", "granted" -> "";
+            case "pending" -> word.equals("not_leading") ? "" : word;
+            case "lost" -> TELLING_REFUSALS.contains(word) ? word : "";
+            default -> reason;
+        };
+        boolean namesCause = isJob || !ORDINARY.contains(word);
         if (event.equals("pending")) text = namesCause ? line.text("text") : "";
         if (event.equals("joined") || event.equals("granted")) text = "";
         if (event.equals("joined")) quietUntil = now + Math.max(quietUntil - now, QUIET_AFTER_JOIN);

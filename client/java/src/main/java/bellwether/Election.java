@@ -267,8 +267,9 @@ public final class Election {
      * @param <T> the type of the result
      * @param work what the holder does
      * @return the result of the work
-     * @throws BellwetherException with the code {@code timeout}; or with {@code interrupted} if the lock was lost or
-     *     the daemon has stopped before the lock was given back. The work may be complete even then
+     * @throws BellwetherException with the code {@code timeout}, and the cause in {@link BellwetherException#reason};
+     *     or with {@code interrupted} if the lock was lost or the daemon has stopped before the lock was given back.
+     *     The work may be complete even then
      */
     public <T> T lock(LockedWork<T> work) {
         long timeout = options.timeout == 0 ? Options.FOR_EVER : options.timeout;
@@ -277,7 +278,7 @@ public final class Election {
 
     /**
      * The same as {@link #lock}, with a timeout of zero. It gives up 0.2 s after the daemon has named an obstacle, and
-     * otherwise after 5 s.
+     * otherwise after 5 s. At a limit of the daemon, it asks again for those 5 s.
      *
      * @param work what the holder does
      * @return true if the work has run; false if another call holds the lock

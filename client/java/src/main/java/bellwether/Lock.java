@@ -64,7 +64,7 @@ final class Lock<T> extends Reporting {
             runHere();
             return true;
         } catch (BellwetherException e) {
-            if (hasBegun || !e.code().equals("timeout") || !wait.isHeld()) throw e;
+            if (hasBegun || !e.reason().equals("held")) throw e; // The work may pass on the timeout of an inner lock.
             return false;
         }
     }
@@ -148,7 +148,7 @@ final class Lock<T> extends Reporting {
     @Override
     void noteFutileSession(boolean mayHold) {
         if (hasBreach("unknown_parameter")) throw new BellwetherException("bad_request", TOO_OLD);
-        if (breach != null && !(breach instanceof Limit)) wait.clear(); // No daemon names the obstacle any more.
+        if (breach != null) wait.clear(); // No daemon names the obstacle any more.
     }
 
     @Override

@@ -7,9 +7,9 @@ final class LockWait extends Wait {
     private static final long LONGEST_TRY = 5_000_000_000L; // Of a try-lock, while the daemon names no obstacle.
     private static final long LONGEST_LIMIT_PAUSE = 2_000_000_000L;
 
-    private Line obstacle; // The last one; null if none was named.
+    private String lastText = ""; // Of the last obstacle or limit that the daemon has named.
     private boolean stands;
-    private long firstObstacleAt;
+    private Long firstObstacleAt;
 
     LockWait(long timeout) {
         super(timeout);
@@ -19,12 +19,16 @@ final class LockWait extends Wait {
         return line.text("event").equals("lost") && line.text("reason").equals("limit");
     }
 
+    /** A limit is no obstacle that shortens the wait, because the lock may be free, and a limit soon passes. */
     void hear(Line line, long now) {
         String event = line.text("event");
-        if (event.equals("pending") && !line.text("reason").equals("not_leading") || isLimit(line)) {
-            if (obstacle == null) firstObstacleAt = now;
-            obstacle = line;
+        if (event.equals("pending") && !line.text("reason").equals("not_leading")) {
+            if (firstObstacleAt == null) firstObstacleAt = now;
+            lastText = line.text("text");
             stands = true;
+        } else if (isLimit(line)) {
+            lastText = line.text("text");
+            clear();
         } else if (event.equals("pending") || event.equals("joined") || event.equals("granted")) {
             clear();
         }
@@ -32,10 +36,6 @@ final class LockWait extends Wait {
 
     void clear() {
         stands = false;
-    }
-
-    boolean isHeld() {
-        return stands && obstacle.text("reason").equals("held");
     }
 
     /** The pause after a refusal at a limit grows with the wait, because thousands of calls may wait so. */
@@ -50,9 +50,9 @@ final class LockWait extends Wait {
     }
 
     @Override
-    BellwetherException failure(String why) {
-        String text = obstacle != null && (stands || why.isEmpty()) ? obstacle.text("text") : why;
-        return new BellwetherException("timeout",
+    BellwetherException failure(String reason, String why) {
+        String text = stands || why.isEmpty() ? lastText : why;
+        return BellwetherException.timeout(reason,
                 "this call did not get the lock within " + Options.text(timeout) + (text.isEmpty() ? "" : ": " + text));
     }
 }

@@ -64,15 +64,23 @@ abstract class Single extends Candidacy {
                 return true;
             }
             awaitSecret();
+            String reason = reasonOfWait();
             boolean mayHold = !decline() && token != 0;
             hangUp();
             if (token == 0 && asksForLess()) continue;
             noteFutileSession(mayHold);
             String obstacle = breach == null ? cause.text() : breach.getMessage();
             if (breach != null) pause(wait.left(System.nanoTime()));
-            if (!isLeaving && wait.left(System.nanoTime()) <= 0) throw wait.failure(obstacle);
+            if (!isLeaving && wait.left(System.nanoTime()) <= 0) throw wait.failure(reason, obstacle);
         }
         return false;
+    }
+
+    // What a daemon has said holds no more when its stream has broken off.
+    private String reasonOfWait() {
+        if (breach == null || isLost) return cause.reason(System.nanoTime());
+        boolean hasOtherCause = token != 0 || breach instanceof Connection.NoDescriptor;
+        return hasOtherCause ? "" : Cause.NO_DAEMON;
     }
 
     // Says that no work has begun with any token of this stream, and that none will. Returns whether that was accepted.

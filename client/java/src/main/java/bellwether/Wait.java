@@ -13,9 +13,9 @@ class Wait {
         return timeout - Math.max(0, now - start);
     }
 
-    /** The error when no time is left. `why` is what the last attempt has met, and may be empty. */
-    BellwetherException failure(String why) {
-        return new BellwetherException("timeout",
+    /** The error when no time is left. `reason` and `why` say what the last attempt has met, and may be empty. */
+    BellwetherException failure(String reason, String why) {
+        return BellwetherException.timeout(reason,
                 "this process did not lead within " + Options.text(timeout) + (why.isEmpty() ? "" : ": " + why));
     }
 }
