@@ -30,8 +30,11 @@ class Worker(threading.Thread):
 
 
 def eventually(condition):
+    """Returns the first true value of `condition`. Raises if there is none, so that no caller can miss that."""
     end = time.monotonic() + PATIENCE
-    while not (result := condition()) and time.monotonic() < end:
+    while not (result := condition()):
+        if time.monotonic() >= end:
+            raise AssertionError(f"the condition did not hold within {PATIENCE} s")
         time.sleep(0.005)
     return result
 
@@ -79,7 +82,7 @@ class LeadTest(unittest.TestCase):
     def test_a_revoke_is_confirmed_only_when_the_work_has_stopped(self):
         worker, token = self.begin()
         self.node.revoke()
-        self.assertTrue(eventually(lambda: not worker.lead.may_act()))
+        eventually(lambda: not worker.lead.may_act())
         self.assertGreater(worker.lead.seconds_left(), 1, "what was begun may be finished")
         time.sleep(0.1)
         self.assertFalse(self.node.has_stopped(token))
@@ -89,7 +92,7 @@ class LeadTest(unittest.TestCase):
     def test_acts_until_the_last_deadline_alone(self):
         worker, _ = self.begin(seconds=600)
         self.node.extend(1200)
-        self.assertTrue(eventually(lambda: worker.lead.seconds_left() > 600))
+        eventually(lambda: worker.lead.seconds_left() > 600)
         self.let_pass(700)
         self.assertTrue(worker.lead.may_act())
         self.node.vanish()
@@ -114,7 +117,7 @@ class LeadTest(unittest.TestCase):
         self.node.extend(0.01)
         self.assertEqual(worker.lead.wait(PATIENCE), "expired")
         self.node.extend()
-        self.assertTrue(eventually(worker.lead.seconds_left))
+        eventually(worker.lead.seconds_left)
         self.assertFalse(worker.lead.may_act())
 
     def test_a_stuck_program_is_reported_only_after_its_last_deadline(self):
@@ -140,7 +143,7 @@ class LeadTest(unittest.TestCase):
     def test_gives_up_after_the_timeout(self):
         with self.assertRaisesRegex(bellwether.Timeout, "within 0.05 s($|: .*does not answer|: no daemon answers)"):
             self.enter(bellwether.lead("jobs", run_dir=self.node.run_dir, timeout=0.05))
-        self.assertTrue(eventually(lambda: not self.node._candidates))
+        eventually(lambda: not self.node._candidates)
 
     def test_limits_must_be_positive(self):
         for limit in ({"timeout": 0}, {"stuck_after": -1}, {"timeout": float("nan")}):
@@ -157,14 +160,14 @@ class LeadTest(unittest.TestCase):
     def test_stops_at_once_when_the_session_is_lost(self):
         worker, _ = self.begin()
         self.node.lose()
-        self.assertTrue(eventually(lambda: not worker.lead.may_act()))
+        eventually(lambda: not worker.lead.may_act())
         self.assertEqual(worker.lead.seconds_left(), 0)
 
     def test_waits_for_a_daemon_that_is_not_there_yet(self):
         self.node.vanish()
         with self.assertLogs("bellwether", "WARNING") as logs:
             worker = self.start()
-            self.assertTrue(eventually(lambda: logs.output))
+            eventually(lambda: logs.output)
         self.assertIn("start bellwetherd", logs.output[0])
         self.node.appear()
         self.node.grant()
@@ -183,7 +186,7 @@ class LeadTest(unittest.TestCase):
         with self.assertLogs("bellwether", "WARNING"):
             first = self.node._candidates[0]
             self.node.revoke()
-            self.assertTrue(eventually(lambda: first not in self.node._candidates))
+            eventually(lambda: first not in self.node._candidates)
             token = self.node.grant()
         self.assertTrue(worker.entered.wait(PATIENCE))
         self.assertTrue(worker.lead.may_act())
@@ -206,7 +209,7 @@ class LeadTest(unittest.TestCase):
             with bellwether.lead("jobs", run_dir=self.node.run_dir) as lead:
                 raise ZeroDivisionError
         self.assertFalse(lead.may_act())
-        self.assertTrue(eventually(lambda: not self.node._candidates))
+        eventually(lambda: not self.node._candidates)
         self.assertFalse(self.node.has_stopped(lead.token))
 
     def test_an_orderly_end_says_stopped_only_when_the_last_deadline_has_passed(self):

@@ -37,7 +37,7 @@ class LongLifeTest(unittest.IsolatedAsyncioTestCase):
         return bellwether.lead("jobs", run_dir=self.node.run_dir)
 
     async def until_candidates(self, count):
-        self.assertTrue(await asyncio.to_thread(eventually, lambda: len(self.node._candidates) == count))
+        await asyncio.to_thread(eventually, lambda: len(self.node._candidates) == count)
 
     async def test_a_cancelled_wait_for_the_end_keeps_no_memory_and_disturbs_no_other(self):
         def futures():

@@ -32,7 +32,7 @@ class ShardsTest(unittest.IsolatedAsyncioTestCase):
         self.assertEqual((lead.shard, lead.shards, lead.token, lead.may_act()), (7, 240, token, True))
         self.assertEqual([each.name for each in threading.enumerate() if "orders" in each.name], ["orders-7"])
         self.node.extend(600)
-        self.assertTrue(eventually(lambda: lead.seconds_left() > 60))
+        eventually(lambda: lead.seconds_left() > 60)
         stop.set()
         call.join(PATIENCE)
         self.assertEqual((lead.reason, lead.seconds_left(), self.node.has_stopped(token)), ("left", 0, True))
@@ -41,7 +41,7 @@ class ShardsTest(unittest.IsolatedAsyncioTestCase):
         stop, call = self.start(lambda lead: 1 / 0)
         with self.assertLogs("bellwether", "ERROR") as logs:
             token = self.node.grant(600, shard=0)
-            self.assertTrue(eventually(lambda: logs.output))
+            eventually(lambda: logs.output)
         stop.set()
         call.join(PATIENCE)
         self.assertFalse(self.node.has_stopped(token))
