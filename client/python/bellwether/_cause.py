@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from bellwether import _platform
+from bellwether._http import SILENCE
 from bellwether._leadership import log
 
 QUIET = 60.0  # Seconds. Most causes pass sooner, as at the start of a mesh.
@@ -17,17 +18,25 @@ class Cause:
 
     def __init__(self, election: str, is_job: bool, waits_since: float, is_lock: bool = False) -> None:
         self.text = ""  # Empty if the daemon names nothing that is wrong.
+        self.reason = ""  # The word of the daemon. Unlike `text`, it also names the holder of a lock.
         self._election = election
         self._is_job = is_job
         self._quiet_until = waits_since + QUIET
         self._goal = "for the lock" if is_lock else "to lead"
         self._logged = ""
+        self._heard_at = _platform.now()
+
+    def is_out_of_date(self) -> bool:
+        """A daemon that hangs cannot say that its last cause has ended."""
+        return _platform.now() - self._heard_at >= SILENCE
 
     def hear(self, heard: Mapping[str, Any]) -> None:
+        self._heard_at = _platform.now()
         if heard["event"] == "pending":
             self.text = heard["text"] if self._is_job or heard["reason"] not in ("not_leading", "held") else ""
+            self.reason = "" if heard["reason"] == "not_leading" else heard["reason"]
         elif heard["event"] == "granted":
-            self.text = ""
+            self.text = self.reason = ""
         elif heard["event"] == "joined":
             self._quiet_until = max(self._quiet_until, _platform.now() + QUIET_AFTER_JOIN)
         # A job is silent until it gives up, because cron mails each line.

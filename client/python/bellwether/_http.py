@@ -17,6 +17,7 @@ from bellwether._node import Error
 
 SHORTEST_WAIT = 0.001  # Seconds. With 0, a socket would report a timeout as another error.
 LONGEST_WAIT = 1e6  # A socket does not accept infinity.
+SILENCE = 3.0  # On a stream, the daemon says something every second.
 
 
 class UnknownParameter(Error):

@@ -13,7 +13,7 @@ import threading
 from collections.abc import Callable, Mapping
 from datetime import timedelta
 from types import TracebackType
-from typing import Any, NamedTuple, Union
+from typing import Any, NamedTuple, TypeVar, Union
 
 from bellwether import _platform, _threads
 from bellwether._leadership import Leadership, log
@@ -21,10 +21,11 @@ from bellwether._node import Error, Folder, Stopped, find
 from bellwether._outcome import CLEAN_STOP, STUCK, UNASKED, Outcome, is_orderly, outcome_of
 from bellwether._pace import Pace, limit, pace_of
 from bellwether._reports import Reports
-from bellwether._session import LONGEST_JOIN, LONGEST_PARTING, RETRY_AFTER, Request, Session, refusal, request
-from bellwether._wait import Limited, Wait
+from bellwether._session import LONGEST_JOIN, LONGEST_PARTING, RETRY_AFTER, Request, Session, Setback, refusal, request
+from bellwether._wait import Limited, TimeIsUp, Wait
 
 Stop = Union[threading.Event, asyncio.Event, None]
+Self = TypeVar("Self", bound="Lead")  # Python 3.9 lacks typing.Self.
 
 LONGEST_OFFER = 5.0  # Seconds for which a grant waits for an event loop that is blocked.
 
@@ -63,7 +64,7 @@ class Offer(NamedTuple):
     extension_due: float
 
 
-class _Blocked(ConnectionError):
+class _Blocked(Setback):
     """The program has not taken up its grant."""
 
 
@@ -101,7 +102,7 @@ class Lead(Leadership):
             _warn_once_of_missing_with()
         return True
 
-    def __enter__(self) -> Lead:
+    def __enter__(self: Self) -> Self:
         if isinstance(self._stop, asyncio.Event):
             raise TypeError("an asyncio.Event needs `async with`: give a plain `with` a threading.Event as stop")
         news = threading.Event()
@@ -125,7 +126,7 @@ class Lead(Leadership):
         else:
             self._leave(not self._may_go_on_after(error), **outcome)
 
-    async def __aenter__(self) -> Lead:
+    async def __aenter__(self: Self) -> Self:
         loop, news = asyncio.get_running_loop(), asyncio.Event()
         self._start(functools.partial(loop.call_soon_threadsafe, news.set))
         try:
@@ -301,7 +302,7 @@ class Lead(Leadership):
                 obstacle = error
             if self._has_begun or self.reason:
                 return
-            if not isinstance(obstacle, socket.timeout):
+            if not isinstance(obstacle, (TimeIsUp, socket.timeout)):
                 if str(obstacle) != said and not isinstance(obstacle, Limited):
                     said = str(obstacle)
                     log.warning("waiting %s: %s", self._wait.goal, said)
@@ -342,7 +343,7 @@ class Lead(Leadership):
         while True:
             self._check_wait()
             if (is_silent or session.token) and self._wait.seconds_left() <= 0:  # Late deadlines may keep coming.
-                raise socket.timeout(session.cause.text)
+                raise TimeIsUp(session.cause)
             try:
                 offer = self._hear_as_candidate(session, session.next_event(self._wait.seconds_left()))
             except socket.timeout:
@@ -390,7 +391,7 @@ class Lead(Leadership):
         if event in ("granted", "extended"):
             return Offer(heard["token"], heard.get("nominal", False), *session.deadlines(heard))
         if event == "revoke":
-            raise ConnectionError("the leadership was revoked before the work could begin")
+            raise Setback("the leadership was revoked before the work could begin")
         if event == "lost":
             raise refusal(heard)
         return None

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
+import contextlib
+import functools
 import os
 from collections.abc import Mapping
 from datetime import timedelta
@@ -10,6 +13,7 @@ from typing import Any
 
 from bellwether._http import UnknownParameter
 from bellwether._lead import Lead, Offer, Stop
+from bellwether._leadership import log
 from bellwether._node import Error, Folder, Interrupted, Stopped
 from bellwether._outcome import Outcome
 from bellwether._pace import Pace, pace_of
@@ -28,8 +32,9 @@ def lock(name: str, *, timeout: float | None = None, metadata: Mapping[str, obje
             migrate(held.token)
 
     Entering the block waits for the lock, or raises Timeout after `timeout` seconds. A free lock gets at least 1 s. A
-    timeout of 0 is a try-lock: it gives up 0.2 s after the daemon has named an obstacle, and otherwise after 5 s. The
-    lock is not re-entrant, so a nested call for the same name waits for itself.
+    timeout of 0 is a try-lock: it gives up 0.2 s after the daemon has named an obstacle, and otherwise after 5 s, as
+    at a limit of the daemon. Timeout.reason tells a holder from other causes. The lock is not re-entrant, so a nested
+    call for the same name waits for itself. In a coroutine, write `async with`.
 
     If the lock is lost during the block, may_act() turns false, and leaving the block raises Interrupted, although the
     work may be complete. An exception of the block takes the place of that error. The other arguments are those of
@@ -55,6 +60,12 @@ class Lock(Lead):
             raise TypeError("lock() takes the lock only in a block: write `with bellwether.lock(...):`, and catch "
                             "bellwether.Timeout")
         return True
+
+    def __enter__(self) -> Lock:
+        with contextlib.suppress(RuntimeError):  # No event loop runs in this thread.
+            asyncio.get_running_loop()
+            _warn_once_of_blocked_loop()  # It is no error, because a notebook runs all its code in a loop.
+        return super().__enter__()
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
                  trace: TracebackType | None) -> None:
@@ -103,5 +114,11 @@ class Lock(Lead):
             raise Error(TOO_OLD)
         self._wait.hear(heard)
         if heard["event"] == "lost" and heard["reason"] == "limit" and not heard.get("final"):
-            raise Limited(heard["text"])
+            raise Limited(heard["text"], "limit")
         return super()._hear_as_candidate(session, heard)
+
+
+@functools.cache
+def _warn_once_of_blocked_loop() -> None:
+    log.warning("a plain `with bellwether.lock(...)` blocks the running event loop, so a task that holds the lock can "
+                "never release it: write `async with bellwether.lock(...)`")

@@ -28,7 +28,14 @@ class Error(Exception):
 
 
 class Timeout(Error, TimeoutError):
-    """The wait for the leadership took longer than `timeout`. The text has the cause, if something is wrong."""
+    """The wait for the leadership took longer than `timeout`. The text has the cause, if something is wrong.
+
+    `reason` is the cause at the end of the wait, as a word. It is a reason of the daemon, such as "held", "paused",
+    "drained" or "no_majority"; or "limit", or "no_daemon". It is empty if no cause is known. "held" does not say that
+    the holder gets the work done.
+    """
+
+    reason: str = ""
 
 
 class Stopped(Error):

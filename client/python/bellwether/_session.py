@@ -44,12 +44,22 @@ def request(election: str, metadata: Mapping[str, object] | None, **wishes: obje
     return Request(election, f"/lead/{quote(election, safe='')}", given, json.dumps(dict(metadata or {})))
 
 
-class Later(ConnectionError):
+class Setback(ConnectionError):
+    """A session has ended although the daemon answers. `reason` is the word for Timeout.reason."""
+
+    def __init__(self, text: str, reason: str = "") -> None:
+        super().__init__(text)
+        self.reason = reason
+
+
+class Later(Setback):
     """An attempt right now would fail in the same way, and would disturb the other hosts."""
 
 
 def refusal(lost: Mapping[str, Any]) -> Exception:
-    return Error(lost["text"]) if lost.get("final", lost["reason"] in FINAL) else ConnectionError(lost["text"])
+    if lost.get("final", lost["reason"] in FINAL):
+        return Error(lost["text"])
+    return Setback(lost["text"], lost["reason"] if lost["reason"] in ("limit", "paused") else "")
 
 
 def pause_after(error: OSError) -> float:

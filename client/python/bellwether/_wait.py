@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import math
-import socket
 from collections.abc import Mapping
 from typing import Any
 
 from bellwether import _platform
+from bellwether._cause import Cause
 from bellwether._node import Timeout
-from bellwether._session import RETRY_AFTER, pause_after
+from bellwether._session import RETRY_AFTER, Setback, pause_after
+
+NO_DAEMON = "no_daemon"
 
 # Seconds.
 LATE_NEWS = 0.2  # A host may hear so late that another host has released a lock.
@@ -18,8 +20,15 @@ TRY_WAIT = 5.0  # The same for a try-lock.
 LONGEST_PAUSE = 2.0
 
 
-class Limited(ConnectionError):
+class Limited(Setback):
     """The daemon takes no further lock at the moment. Thousands of calls may wait for that reason."""
+
+
+class TimeIsUp(Setback):
+    """The time of the wait has ended during a session. The text and the reason are the daemon's present cause."""
+
+    def __init__(self, cause: Cause) -> None:
+        super().__init__(cause.text, NO_DAEMON if cause.is_out_of_date() else cause.reason)
 
 
 class Wait:
@@ -42,11 +51,14 @@ class Wait:
 
     def failure(self, error: OSError) -> Timeout:
         """`error` has ended the last session."""
-        return Timeout(f"this process did not lead within {self.timeout:g} s: {error}".removesuffix(": "))
+        return _timeout(f"this process did not lead within {self.timeout:g} s: {error}", error)
 
 
 class LockWait(Wait):
-    """A short timeout holds only while the daemon names an obstacle, so that a call does not miss a free lock."""
+    """A short timeout holds only while the daemon names an obstacle, so that a call does not miss a free lock.
+
+    A limit of the daemon is no such obstacle, because the daemon also refuses a free lock for a limit.
+    """
 
     goal = "for the lock"
 
@@ -54,23 +66,22 @@ class LockWait(Wait):
         if timeout is not None and not timeout >= 0:
             raise ValueError("timeout must be a number of seconds, 0 for a try-lock, or None for no limit")
         super().__init__(math.inf if timeout is None else timeout)
-        self._is_hindered = False
+        self._obstacle: str | None = None  # The text of the daemon, while the obstacle lasts.
         self._first_hindered_at = math.inf
-        self._last_obstacle = ""
 
     def ends_at(self) -> float:
-        if self._is_hindered:
+        if self._obstacle is not None:
             return max(self.since + self.timeout, self._first_hindered_at + LATE_NEWS)
         return self.since + (max(self.timeout, LEAST_WAIT) if self.timeout else TRY_WAIT)
 
     def hear(self, heard: Mapping[str, Any]) -> None:
         """Takes each line that arrives before the work begins."""
         event, reason = heard["event"], heard.get("reason")
-        if event == "pending" and reason != "not_leading" or event == "lost" and reason == "limit":
-            self._is_hindered, self._last_obstacle = True, heard["text"]
+        if event == "pending" and reason != "not_leading":
+            self._obstacle = heard["text"]
             self._first_hindered_at = min(self._first_hindered_at, _platform.now())
-        elif event in ("joined", "pending", "granted"):
-            self._is_hindered = False
+        elif event in ("joined", "pending", "granted") or event == "lost" and reason == "limit":
+            self._obstacle = None
 
     def pause_after(self, error: OSError) -> float:
         if isinstance(error, Limited):
@@ -79,5 +90,14 @@ class LockWait(Wait):
 
     def failure(self, error: OSError) -> Timeout:
         when = f"within {self.timeout:g} s" if self.timeout else "at this try"
-        cause = self._last_obstacle if isinstance(error, socket.timeout) else error
-        return Timeout(f"this call did not get the lock {when}: {cause}".removesuffix(": "))
+        cause = (self._obstacle or "") if isinstance(error, TimeIsUp) else error
+        return _timeout(f"this call did not get the lock {when}: {cause}", error)
+
+
+def _timeout(text: str, error: OSError) -> Timeout:
+    timeout = Timeout(text.removesuffix(": "))
+    if isinstance(error, Setback):
+        timeout.reason = error.reason
+    elif isinstance(error, (ConnectionError, FileNotFoundError, PermissionError)):  # Not a lack of descriptors.
+        timeout.reason = NO_DAEMON
+    return timeout

@@ -10,12 +10,11 @@ from collections.abc import Iterator, Mapping
 from typing import Any, NamedTuple
 from urllib.parse import quote
 
-from bellwether._http import Answer
+from bellwether._http import SILENCE, Answer
 from bellwether._node import Error, Folder, find
 from bellwether._refusals import NAME_RULE
 
-SILENCE = 3.0  # Seconds. The daemon says something every second.
-RETRY_AFTER = 0.2
+RETRY_AFTER = 0.2  # Seconds.
 ASK_EVERY = 0.02
 
 log = logging.getLogger("bellwether")

@@ -8,7 +8,7 @@ import unittest
 from unittest import mock
 
 import bellwether
-from bellwether import _lead, _platform, _session, _threads, _wait, testing
+from bellwether import _lead, _lock, _platform, _session, _threads, _wait, testing
 from bellwether._cause import Cause
 from bellwether.testing import FakeNode
 from tests import PATIENCE
@@ -101,6 +101,20 @@ class WorkTest(_Case):
                 self.node.revoke()
                 await held.ended()
 
+    async def test_a_plain_with_in_an_event_loop_is_warned_of_once(self):
+        _lock._warn_once_of_blocked_loop.cache_clear()
+        warning = self.patch(_lead.log, "warning")
+        async with self.granted():
+            pass
+        self.pool.submit(self.node.grant)
+        await asyncio.to_thread(self.token_of)
+        warning.assert_not_called()
+        for _ in range(2):
+            with self.granted() as held:
+                self.assertTrue(held.may_act())
+        warning.assert_called_once()
+        self.assertIn("`async with", warning.call_args[0][0])
+
     @unittest.skipUnless(hasattr(os, "fork"), "it needs fork()")
     def test_a_forked_child_leaves_the_block_and_frees_nothing(self):
         with self.granted() as held:
@@ -139,8 +153,8 @@ class WaitTest(_Case):
         calls = [self.pool.submit(work) for _ in range(16)]
         tokens = [self.node.grant() for _ in calls]
         self.assertEqual(sorted(call.result(PATIENCE) for call in calls), [([token], token) for token in tokens])
-        self.assertTrue(eventually(lambda: not self.node._candidates and _threads.NAME not in (
-            thread.name for thread in set(threading.enumerate()) - threads_before)))
+        eventually(lambda: not self.node._candidates and _threads.NAME not in (
+            thread.name for thread in set(threading.enumerate()) - threads_before))
 
     def test_the_fake_grants_in_the_order_of_the_calls_and_speaks_to_the_holder(self):
         with self.assertRaises(bellwether.Interrupted), self.granted() as held:
@@ -181,7 +195,7 @@ class WaitTest(_Case):
             first = self.node._candidates[0]
             first.write(testing._line(event="granted", token=7, **testing._lease(3600))
                         + testing._line(event="revoke", token=7, reason="shutdown"))
-        self.assertTrue(eventually(lambda: first not in self.node._candidates))
+        eventually(lambda: first not in self.node._candidates)
         self.assertEqual(self.node.grant(), call.result(PATIENCE))
 
     def test_the_call_tries_again_in_silence_after_a_limit(self):
@@ -227,10 +241,11 @@ class ClockTest(unittest.TestCase):
         paused, joined = {**HELD, "reason": "paused"}, {"event": "joined"}
         for timeout, story, end in (
                 (0, [], 5), (0.1, [], 1), (3, [], 3), (None, [(0, HELD)], float("inf")), (0, [(0, FREE)], 5),
-                (0, [(1, HELD)], 1.2), (0, [(1, paused)], 1.2), (0, [(1, LIMIT)], 1.2), (0.5, [(0, HELD)], 0.5),
+                (0, [(1, HELD)], 1.2), (0, [(1, paused)], 1.2), (0, [(1, LIMIT)], 5), (0.5, [(0, HELD)], 0.5),
                 (3, [(2.9, HELD)], 3.1), (0, [(0, HELD), (0.1, {"event": "alive"})], 0.2),
                 (0, [(0, HELD), (0.1, FREE)], 5), (0, [(0, HELD), (0.1, FREE), (0.15, HELD)], 0.2),
-                (0.5, [(0, LIMIT), (0.2, joined)], 1), (0, [(0, HELD), (0.1, {"event": "granted"})], 5)):
+                (0.5, [(0, LIMIT), (0.2, joined)], 1), (0, [(0, HELD), (0.1, {"event": "granted"})], 5),
+                (0, [(0, HELD), (0.1, LIMIT)], 5), (0, [(0, LIMIT), (3, HELD)], 3.2)):
             wait = _wait.LockWait(timeout)
             for self.now, line in story:
                 wait.hear(line)
@@ -238,7 +253,7 @@ class ClockTest(unittest.TestCase):
 
     def test_the_pause_after_a_limit_grows(self):
         for self.now, pause in (0, 0.2), (1, 0.5), (3, 1.5), (60, 2):
-            self.assertEqual(_wait.LockWait(None).pause_after(_wait.Limited()), pause)
+            self.assertEqual(_wait.LockWait(None).pause_after(_wait.Limited("")), pause)
 
     def test_a_held_lock_is_never_logged_but_another_cause_is(self):
         cause, self.now = Cause("stock", False, 0, is_lock=True), 3600
