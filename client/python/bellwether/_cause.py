@@ -24,7 +24,7 @@ class Cause:
         self._quiet_until = waits_since + QUIET
         self._goal = "for the lock" if is_lock else "to lead"
         self._logged = ""
-        self._heard_at = _platform.now()
+        self._heard_at = waits_since
 
     def is_out_of_date(self) -> bool:
         """A daemon that hangs cannot say that its last cause has ended."""
