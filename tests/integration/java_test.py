@@ -111,6 +111,24 @@ class PlannedSteps(_Java):
         self.work_through(deploy)
 
 
+class CalledOffHandOver(_Java):
+    def test_a_step_finishes_in_its_grace_when_the_successor_goes_away(self):
+        a, b = self.mesh("a b", "[election]\npreempt = false", lease=3)
+        elections = "tasks", "orders-0"
+        worker = self.start(a, "Tasks", "lead", "shards", SECONDS="12")
+        worker.until_says("begun tasks")
+        worker.until_says("begun orders")
+        successor = self.start(b, "Tasks", "lead", "shards", SECONDS="1")
+        until(lambda: all("b" in a.election(name)["candidates"] for name in elections))
+        for name in elections:
+            a.spawn("bellwether", "transfer", "b", "--election", name)
+        until(lambda: all(re.search(f"{name}: waiting up to .* to stop", a.log()) for name in elections))
+        successor.kill()
+        for name in ("tasks", "orders"):
+            until(lambda: worker.output().count(f"begun {name}") > 1, "the work goes on with the next token")
+            self.assertIn(f"finished {name}", worker.output())
+
+
 class ShortGrace(_Java):
     INTERRUPTED = "had not stopped within 1 s, and was interrupted"
     ELECTIONS = ("tasks", "orders-0")

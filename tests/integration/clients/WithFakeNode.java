@@ -4,6 +4,7 @@ import bellwether.BellwetherException;
 import bellwether.Call;
 import bellwether.Election;
 import bellwether.Leadership;
+import bellwether.Work;
 import bellwether.testing.FakeNode;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -25,8 +26,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.logging.Logger;
 
 public class WithFakeNode {
@@ -73,6 +78,12 @@ public class WithFakeNode {
         BellwetherException error = thrown(BellwetherException.class, wait);
         expect(error.code(), "timeout");
         return error.reason();
+    }
+
+    private static void await(BooleanSupplier condition) {
+        for (long start = System.nanoTime(); !condition.getAsBoolean(); LockSupport.parkNanos(10_000_000)) {
+            if (System.nanoTime() - start > TimeUnit.MINUTES.toNanos(1)) throw new AssertionError("the time is up");
+        }
     }
 
     private static void onLog(Consumer<String> reader) {
@@ -122,6 +133,54 @@ public class WithFakeNode {
         node.extend(token);
         node.awaitStopped(token);
         call.close();
+    }
+
+    // Calls `check` for a service and for a shard whose step is in its grace, with a way to grant the next token.
+    private void inGrace(BiConsumer<Leadership, LongSupplier> check) throws InterruptedException {
+        for (boolean isShard : List.of(false, true)) {
+            Semaphore step = new Semaphore(0);
+            Work work = lead -> {
+                leads.add(lead);
+                if (lead == leads.element()) step.acquireUninterruptibly();
+            };
+            Election patient = orders.grace(Duration.ofHours(1));
+            Call call = isShard ? patient.leadShards(1, work) : patient.lead(work);
+            LongSupplier grant = isShard ? () -> node.grantShard(0) : node::grant;
+            node.setLease(Duration.ofHours(1));
+            long token = grant.getAsLong();
+            await(() -> !leads.isEmpty());
+            node.revoke(token, "transfer");
+            leads.element().ended().toCompletableFuture().join();
+            check.accept(leads.element(), grant);
+            step.release();
+            call.close();
+            leads.clear();
+        }
+    }
+
+    void testAStepInItsGraceGetsTheDeadlinesOfTheNextToken() throws InterruptedException {
+        inGrace((step, grant) -> {
+            node.setLease(Duration.ofHours(10));
+            long next = grant.getAsLong();
+            await(() -> step.timeLeft().toHours() > 1);
+            node.setLease(Duration.ofHours(100));
+            node.extend(next);
+            await(() -> step.timeLeft().toHours() > 10);
+            expect(step.mayAct(), false);
+        });
+    }
+
+    void testADeadlineThatHasPassedNeverComesBack() throws InterruptedException {
+        inGrace((step, grant) -> {
+            node.setLease(Duration.ofMillis(1));
+            node.extend(step.token());
+            await(() -> step.timeLeft().isZero());
+            node.setLease(Duration.ofHours(1));
+            node.extend(step.token());
+            node.extend(grant.getAsLong());
+            LockSupport.parkNanos(500_000_000);
+            expect(step.timeLeft(), Duration.ZERO);
+        });
     }
 
     void testWorkThatOutlastsItsGraceIsInterruptedAndThatIsLogged() throws InterruptedException {

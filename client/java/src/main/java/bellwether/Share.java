@@ -171,7 +171,7 @@ final class Share extends Candidacy {
                 Seat at = seats[shard];
                 at.grant = new Term.Grant(line.number("token"), shard, seats.length, 0, line.is("nominal"));
                 at.isRevoked = false;
-                if (at.term != null) at.term.end("expired");
+                if (at.term != null && !at.term.isFinishing()) at.term.end("expired");
                 extend(at, session.deadlineOf(line));
             }
             case "extended" -> {
@@ -196,7 +196,7 @@ final class Share extends Candidacy {
     private void extend(Seat at, Deadline deadline) {
         if (at.grant == null) return;
         if (at.term != null) {
-            if (at.term.token() == at.grant.token()) at.term.extend(deadline);
+            at.term.extend(at.grant.token(), deadline);
         } else if (!at.isRevoked && !isLeaving && deadline.timeLeft(Moment.now()) > 0) {
             at.term = new Term(this, at.grant, deadline);
             terms.add(at.term);

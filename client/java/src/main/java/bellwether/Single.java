@@ -164,12 +164,9 @@ abstract class Single extends Candidacy {
                 token = line.number("token");
                 if (line.fields().containsKey("slot")) slot = line.number("slot"); // The daemon has chosen it.
                 isNominal = line.is("nominal");
-                deadline = session.deadlineOf(line);
+                hearDeadline(line);
             }
-            case "extended" -> {
-                deadline = session.deadlineOf(line);
-                if (term != null && term.token() == line.number("token")) term.extend(deadline);
-            }
+            case "extended" -> hearDeadline(line);
             case "revoke" -> {
                 if (term == null) throw new IOException("the leadership was revoked before the work could begin");
                 term.stop(line.text("reason"), grace.after(line));
@@ -181,5 +178,10 @@ abstract class Single extends Candidacy {
             }
             default -> { }
         }
+    }
+
+    private void hearDeadline(Line line) throws IOException {
+        deadline = session.deadlineOf(line);
+        if (term != null) term.extend(line.number("token"), deadline);
     }
 }

@@ -79,7 +79,9 @@ final class Term implements Leadership {
     @Override
     public Duration timeLeft() {
         Deadline shown = deadline; // Before the clock: a pause between the two must not give a late yes.
-        return Duration.ofNanos(isVoid ? 0 : Math.max(0, shown.timeLeft(Moment.now())));
+        long left = shown.timeLeft(Moment.now());
+        if (left <= 0) isVoid = true; // An extension that is still on its way must not take this answer back.
+        return Duration.ofNanos(isVoid ? 0 : left);
     }
 
     @Override
@@ -277,8 +279,17 @@ final class Term implements Leadership {
 
     // What the thread of the session does.
 
-    void extend(Deadline later) {
-        if (runs()) deadline = later;
+    void extend(long ofToken, Deadline later) {
+        if (runs() && (ofToken == token() || isFinishing())) deadline = later;
+    }
+
+    /**
+     * Whether the work finishes a step in its grace. If the hand-over is called off meanwhile, the daemon grants a new
+     * token, whose deadlines also cover that step. They do not once the step's own deadline has passed, because another
+     * host may have led since.
+     */
+    boolean isFinishing() {
+        return plan != null && !isCut && !timeLeft().isZero();
     }
 
     /** Does what time has made due. Returns the nanoseconds until it needs the next look. */
@@ -297,8 +308,8 @@ final class Term implements Leadership {
             routine.log(Level.WARNING, "the work of " + this + " still waits for the executor, and no other host does "
                     + "it meanwhile: give the executor a thread for each leadership", null);
         }
-        long left = runs() ? deadline.timeLeft(now) : untilHarmless(now);
-        if (left <= 0 && !hasReturned) end("expired");
+        long left = !runs() ? untilHarmless(now) : isVoid ? 0 : deadline.timeLeft(now);
+        if (left <= 0 && !hasReturned) drop("expired");
         return Math.min(runs() ? untilStuck : Long.MAX_VALUE, left > 0 ? left : Long.MAX_VALUE);
     }
 
