@@ -19,6 +19,8 @@ type cause struct {
 	joinedAt   time.Duration
 	logf       func(format string, values ...any)
 	said       atomic.Value
+	named      atomic.Value // The word of the last line that names a cause or ends one.
+	heardAt    atomic.Int64
 	logged     string
 }
 
@@ -30,9 +32,39 @@ func (c *cause) text() string {
 	return "the daemon does not answer"
 }
 
+// word is the last cause that the daemon has named and not ended. Any goroutine may ask.
+func (c *cause) word() string {
+	named, _ := c.named.Load().(string)
+	return named
+}
+
+// isSilent reports whether the daemon hangs, so that its last word is out of date. Any goroutine may ask.
+func (c *cause) isSilent(now time.Duration) bool {
+	heardAt := time.Duration(c.heardAt.Load())
+	return heardAt == 0 || now-heardAt >= silence
+}
+
+// cause is the word for TimeoutError.Reason that this line names.
+func (e event) cause() string {
+	switch {
+	case e.Event == "pending" && e.Reason != "not_leading":
+	case e.Event == "lost" && (e.Reason == atLimit || e.Reason == "paused"):
+	default:
+		return ""
+	}
+	return e.Reason
+}
+
 func (c *cause) hear(heard event, now time.Duration) {
+	c.heardAt.Store(int64(now))
+	if heard.Event == "pending" || heard.Event == "granted" || heard.Event == "lost" {
+		c.named.Store(heard.cause())
+	}
 	switch {
 	case heard.Event == "lost":
+		if heard.cause() != "" { // A call may give up in the moment of this refusal, which is then its only line.
+			c.said.Store(heard.Text)
+		}
 		return
 	case heard.Event == "pending" && (c.isJob || heard.Reason != "not_leading" && heard.Reason != "held"):
 		c.said.Store(heard.Text)

@@ -75,9 +75,6 @@ func (e *RefusedError) Error() string { return e.Text }
 // A laterError means that an attempt right now would fail in the same way, and would disturb the other hosts.
 type laterError struct{ error }
 
-// A limitError means that the daemon takes no further session for now.
-type limitError struct{ error }
-
 // An unknownParameter is the refusal of a daemon that is older than a parameter of the request.
 type unknownParameter struct{ *RefusedError }
 

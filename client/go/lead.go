@@ -11,7 +11,8 @@ import (
 	"bellwether/internal/platform"
 )
 
-// ErrTimeout means that the wait for the leadership or a lock took longer than Election.Timeout.
+// ErrTimeout means that the wait for the leadership or a lock took longer than Election.Timeout. For the cause, use
+// errors.As with a *TimeoutError.
 var ErrTimeout = errors.New("this process did not lead in time")
 
 // Work is what the leader does. Its context ends when the process shall stop, at the latest shortly before its
@@ -98,7 +99,7 @@ func (e Election) campaign(ctx context.Context, query url.Values) (s *session, g
 		if why != "" {
 			why = ": " + why
 		}
-		err = fmt.Errorf("%w (%v)%s", ErrTimeout, e.Timeout, why)
+		err = &TimeoutError{reasonOf(err), fmt.Sprintf("%v (%v)%s", ErrTimeout, e.Timeout, why)}
 	}
 	return s, grant, err
 }
@@ -115,10 +116,16 @@ func (e Election) takePart(
 	}
 	defer s.close()
 	<-s.joining.Done()
+	word := s.cause.word() // The lines that follow the last report may end the cause for which the call has given up.
 	if isFree := s.decline(isStopped(ctx) && s.takesReports.Load()); !isFree && s.slot != 0 {
 		err = &RefusedError{"interrupted", notBegun + ": " + err.Error()}
 	} else if errors.Is(err, ctx.Err()) {
-		err = errors.New(s.cause.text())
+		if s.cause.isSilent(platform.Now()) {
+			word = noDaemon
+		} else if word == "" {
+			word = s.cause.word()
+		}
+		err = causeError{word, s.cause.text()}
 	}
 	return nil, event{}, err
 }

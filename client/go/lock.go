@@ -3,31 +3,25 @@ package bellwether
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/url"
 )
 
-// A lockError is ErrTimeout or ErrInterrupted, with a text that speaks of a lock.
-type lockError struct {
-	kind error
-	text string
-}
-
-func (e lockError) Error() string { return e.text }
-func (e lockError) Unwrap() error { return e.kind }
+const lockWasLost = "the lock was lost while the work ran: "
 
 // Lock waits for the lock of this name, and calls work once, in this goroutine. No other call holds the lock meanwhile,
 // on any host. The lock is not re-entrant, and takes no Priority. Timeout limits only the wait, and a free lock gets at
 // least a second.
 //
-// Lock returns the error of work, the error of ctx, ErrTimeout or a *RefusedError. It returns ErrInterrupted if the
-// lock was lost or the daemon has stopped before the lock was given back. The work may be complete even then.
+// If work has not begun, Lock returns the error of ctx, a *TimeoutError or a *RefusedError. Otherwise it returns the
+// error of work, or ErrInterrupted in these cases, in which the work may be complete:
+//   - The lock was lost, or the daemon has stopped before the lock was given back.
+//   - ctx has ended, and work has then returned nil or the error of a context.
 func (e Election) Lock(ctx context.Context, work Work) error {
 	return e.lock(ctx, e.Timeout != 0, work)
 }
 
 // TryLock is Lock with a timeout of zero. It returns ErrTimeout 0.2 s after the daemon has named an obstacle, such as
-// another holder or a drain, and otherwise after 5 s.
+// another holder or a drain, and otherwise after 5 s. A limit of the daemon is no such obstacle.
 func (e Election) TryLock(ctx context.Context, work Work) error {
 	e.Timeout = 0
 	return e.lock(ctx, true, work)
@@ -50,13 +44,13 @@ func (e Election) lock(ctx context.Context, hasTimeout bool, work Work) error {
 		if errors.As(err, new(*RefusedError)) {
 			return err
 		} else if err != nil {
-			return wait.failure(err.Error())
+			return wait.failure(reasonOf(err), err.Error())
 		}
 		if hasRun, err := e.holdLock(ctx, s, grant, work); hasRun {
 			return err
 		}
 	}
-	return wait.failure("")
+	return wait.failure("", "")
 }
 
 // awaitLock opens one session after the other, until one has the lock.
@@ -70,7 +64,7 @@ func (e Election) awaitLock(wait *lockWait, query url.Values, body []byte) (s *s
 			if err == nil || wait.Err() != nil {
 				return err
 			}
-			if !errors.As(err, new(limitError)) {
+			if reasonOf(err) != atLimit {
 				wait.clear() // No daemon names the obstacle any more.
 				return err
 			}
@@ -83,31 +77,23 @@ func (e Election) awaitLock(wait *lockWait, query url.Values, body []byte) (s *s
 }
 
 // holdLock calls work, unless the grant has ended before that.
-func (e Election) holdLock(ctx context.Context, s *session, grant event, work Work) (hasRun bool, err error) {
+func (e Election) holdLock(ctx context.Context, s *session, grant event, work Work) (hasRun bool, result error) {
 	defer s.close()
-	reason, err := s.hold(ctx, e, grant, func(ctx context.Context, lead *Leadership) error {
+	reason, err := s.hold(ctx, e, grant, func(ofWork context.Context, lead *Leadership) error {
 		if hasRun = lead.lasts(); !hasRun {
 			return nil
 		}
-		err := work(ctx, lead)
+		err := work(ofWork, lead)
+		result = cutShort(endOf(ctx), err)
 		lead.lasts() // After a stall, the work may return before the timer of its deadline fires.
 		return err
 	})
 	isAccepted := s.giveBack(ctx, reason, err)
 	switch {
-	case reason != "" && err != nil:
-		err = interruptedLock(fmt.Sprintf("%s: %v", reason, err))
 	case reason != "":
-		err = interruptedLock(reason)
-	case err != nil:
-	case ctx.Err() != nil:
-		err = ctx.Err()
-	case !isAccepted:
-		err = interruptedLock("the daemon has not accepted its release")
+		result = interrupted(lockWasLost+reason, err)
+	case result == nil && !isAccepted:
+		result = interrupted(lockWasLost+"the daemon has not accepted its release", nil)
 	}
-	return hasRun, err
-}
-
-func interruptedLock(why string) error {
-	return lockError{ErrInterrupted, "the lock was lost while the work ran: " + why}
+	return hasRun, result
 }

@@ -69,7 +69,10 @@ func (w *lockWait) hear(heard event) { w.hearAt(heard, platform.Now()) }
 
 func (w *lockWait) hearAt(heard event, now time.Duration) {
 	switch {
-	case heard.Event == "pending" && heard.Reason != "not_leading", heard.Event == "lost" && heard.Reason == "limit":
+	case heard.Event == "lost" && heard.Reason == atLimit: // The lock may be free, so a try-lock goes on.
+		w.obstacle = heard.Text
+		w.clear()
+	case heard.Event == "pending" && heard.Reason != "not_leading":
 		if w.firstObstacleAt == 0 {
 			w.firstObstacleAt = now
 		}
@@ -116,8 +119,8 @@ func (w *lockWait) pause() bool {
 	}
 }
 
-// failure is the error of a wait that has ended. why is what the last attempt has met, and may be empty.
-func (w *lockWait) failure(why string) error {
+// failure is the error of a wait that has ended. reason and why say what the last attempt has met, and may be empty.
+func (w *lockWait) failure(reason, why string) error {
 	if err := w.caller.Err(); err != nil {
 		return err
 	}
@@ -127,7 +130,7 @@ func (w *lockWait) failure(why string) error {
 	if why != "" {
 		why = ": " + why
 	}
-	return lockError{ErrTimeout, fmt.Sprintf("this call did not get the lock in time (%v)%s", w.timeout, why)}
+	return &TimeoutError{reason, fmt.Sprintf("this call did not get the lock in time (%v)%s", w.timeout, why)}
 }
 
 func longer(a, b time.Duration) time.Duration {

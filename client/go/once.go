@@ -9,8 +9,9 @@ import (
 	"time"
 )
 
-// ErrInterrupted means that the leadership ended while the job of Once or the work of Lock ran. No host repeats the job
-// in this slot.
+// ErrInterrupted means that the leadership or the context ended while the job of Once or the work of Lock ran. The work
+// may be half done or complete, and no host repeats the job in this slot. Such an error never matches the error of a
+// context, which is left to calls whose work has not begun. errors.Is and errors.As find any other error of the work.
 var ErrInterrupted = errors.New("the leadership ended while the job ran")
 
 const (
@@ -69,17 +70,17 @@ func (e Election) call(
 		}
 		return job(ctx, lead)
 	})
-	outcome := url.Values{}
+	outcome, end := url.Values{}, endOf(ctx)
 	if !ran {
 		outcome.Set("unused", "1")
 	}
 	switch {
-	case reason != "" && err != nil:
-		err = fmt.Errorf("%w: %s: %v", ErrInterrupted, reason, err)
 	case reason != "":
-		err = fmt.Errorf("%w: %s", ErrInterrupted, reason)
-	case ctx.Err() != nil:
-		err = ctx.Err()
+		err = interrupted(fmt.Sprintf("%v: %s", ErrInterrupted, reason), err)
+	case end != nil && !ran:
+		err = end
+	case end != nil:
+		err = cutShort(end, err)
 	case err != nil:
 		outcome.Set("status", "1")
 	default:

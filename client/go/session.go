@@ -66,10 +66,8 @@ func (e event) refusal() error {
 		isFinal = *e.Final
 	}
 	switch {
-	case !isFinal && e.Reason == "limit":
-		return limitError{errors.New(e.Text)}
 	case !isFinal:
-		return errors.New(e.Text)
+		return causeError{e.cause(), e.Text}
 	case e.Code != "":
 		return &RefusedError{e.Code, e.Text}
 	}
@@ -223,7 +221,7 @@ func (s *session) awaitGrant(ctx context.Context, hear func(event)) (event, erro
 					return heard, ctx.Err()
 				}
 			case "revoke":
-				return event{}, errors.New("the leadership was revoked before the work could begin")
+				return event{}, causeError{"", "the leadership was revoked before the work could begin"}
 			case "lost":
 				s.isLost = true
 				return event{}, heard.refusal()
@@ -354,12 +352,15 @@ func (s *session) tell(what string, query url.Values, isNeeded bool) (isAccepted
 	giveUpAt := platform.Now() + longestShortage
 	for {
 		err := s.post("/"+what, query)
-		lacksDescriptor := errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE)
-		if !isNeeded || !lacksDescriptor || platform.Now() >= giveUpAt {
+		if !isNeeded || !lacksDescriptor(err) || platform.Now() >= giveUpAt {
 			return err == nil
 		}
 		s.skipEvents(retryAfter)
 	}
+}
+
+func lacksDescriptor(err error) bool {
+	return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE)
 }
 
 // skipEvents waits, and reads on meanwhile: the daemon ends a session whose lines stay unread.

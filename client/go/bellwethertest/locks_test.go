@@ -160,14 +160,21 @@ func TestALockTriesAgainAfterALimitAndLogsNothing(t *testing.T) {
 	node, election, ctx, _ := setUp(t)
 	var logged strings.Builder
 	election.Log = log.New(&logged, "", 0)
-	result := aside(func() error { return election.TryLock(ctx, nothing) })
-	node.Lose("limit", "too many new names")
-	expectError(t, <-result, bellwether.ErrTimeout, "too many new names")
-	result = aside(func() error { return election.Lock(ctx, nothing) })
+	result := aside(func() error { return election.Lock(ctx, nothing) })
 	node.Lose("limit", "too many new names")
 	node.Grant()
 	expectError(t, <-result, nil, "")
 	expect(t, logged.String(), "")
+}
+
+func TestTheFakeGivesTheWordsForAHolderAndForNoDaemon(t *testing.T) {
+	node, election, ctx, _ := setUp(t)
+	var timeout *bellwether.TimeoutError
+	node.Announce(bellwether.Announcement{Leader: "b"})
+	expect(t, errors.As(election.TryLock(ctx, nothing), &timeout) && timeout.Reason == "held", true)
+	node.Vanish()
+	election.Timeout = time.Millisecond
+	expect(t, errors.As(election.Lock(ctx, nothing), &timeout) && timeout.Reason == "no_daemon", true)
 }
 
 func TestALockTakesNoPriority(t *testing.T) {

@@ -1,0 +1,56 @@
+package bellwether
+
+// What Lock and Once return for work that has begun. A caller repeats a call after the error of its context, because
+// that error says that the work never began. So work that has begun must not give that error.
+
+import (
+	"context"
+	"errors"
+	"time"
+)
+
+// An interruptedError is ErrInterrupted. It also shows the error of the work, but never the error of a context.
+type interruptedError struct {
+	text   string
+	ofWork error // It may be nil.
+}
+
+func interrupted(text string, ofWork error) error {
+	if ofWork != nil {
+		text += ": " + ofWork.Error()
+	}
+	if ofWork == context.DeadlineExceeded { // errors.As would show that error as a net.Error with a timeout.
+		ofWork = nil
+	}
+	return &interruptedError{text, ofWork}
+}
+
+func (e *interruptedError) Error() string { return e.text }
+func (e *interruptedError) Unwrap() error { return ErrInterrupted }
+
+func (e *interruptedError) Is(target error) bool {
+	return target != context.Canceled && target != context.DeadlineExceeded && errors.Is(e.ofWork, target)
+}
+
+func (e *interruptedError) As(target any) bool { return errors.As(e.ofWork, target) }
+
+// endOf is ctx.Err(), but reads the clock: a connection with the deadline of ctx can fail before the timer fires.
+func endOf(ctx context.Context) error {
+	if deadline, has := ctx.Deadline(); ctx.Err() == nil && has && !time.Now().Before(deadline) {
+		return context.DeadlineExceeded
+	}
+	return ctx.Err()
+}
+
+// cutShort returns ErrInterrupted in place of the result of work whose context had ended with end. The result stays as
+// it is if end is nil, or if the result is an error of the work's own.
+func cutShort(end, result error) error {
+	isOfContext := errors.Is(result, context.Canceled) || errors.Is(result, context.DeadlineExceeded)
+	if end == nil || result != nil && !isOfContext {
+		return result
+	}
+	if result == nil {
+		result = end
+	}
+	return interrupted("the context ended while the work ran", result)
+}
