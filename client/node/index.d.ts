@@ -84,7 +84,8 @@ export interface OnceOptions extends LeadOptions {
 export interface LockOptions extends Omit<LeadOptions, 'priority'> {
   /**
    * Limits the wait for the lock, in milliseconds; by default there is no limit. A free lock gets at least 1 s. With 0
-   * the call is a try-lock: it gives up 0.2 s after the daemon has named an obstacle, and otherwise after 5 s.
+   * the call is a try-lock: it gives up 0.2 s after the daemon has named an obstacle, and otherwise after 5 s. A
+   * limit of the daemon is no such obstacle.
    */
   timeout?: number;
 }
@@ -104,6 +105,12 @@ export class BellwetherError extends Error {
   constructor(code: string, message: string);
   /** 'timeout', 'interrupted', or a reason of docs/sessions.md. */
   readonly code: string;
+  /**
+   * Only with the code 'timeout': the cause that stood when the wait gave up. It is a reason of `pending` in
+   * docs/sessions.md, such as 'held', 'paused', 'no_majority' or 'drained', or else 'limit' or 'no_daemon'. It is '' if
+   * no cause is known, and later releases may add words. 'held' does not say that the holder gets its work done.
+   */
+  readonly reason?: string;
 }
 
 /**
@@ -122,6 +129,9 @@ export function lead(election: string, work: (lead: Leadership) => unknown, opti
  *
  * If the work has not begun, the call rejects with the code 'timeout', or with the reason of `options.signal`. If the
  * lock is lost or that signal aborts during the work, the code is 'interrupted', although the work may be complete.
+ *
+ * Work that blocks the event loop beyond its deadline and then returns gives its value, if the daemon confirms that the
+ * lock was held throughout. But once mayAct() was false or the work's signal has aborted, the code is 'interrupted'.
  */
 export function lock<T>(name: string, work: (lock: Leadership) => T | PromiseLike<T>,
                         options?: LockOptions): Promise<T>;

@@ -1,8 +1,24 @@
 // Why a process does not lead yet.
 'use strict';
 
+const { SILENCE, lacksDescriptor } = require('./http');
+
+const NO_DAEMON = 'no_daemon';
 const QUIET_NS = 60e9; // Most causes pass sooner, as at the start of a mesh.
 const QUIET_AFTER_JOIN_NS = 5e9; // A daemon that has just started has not heard its peers yet.
+
+// The word for `error.reason` that this line names.
+function wordOf({ event, reason }) {
+  const isCause = event === 'pending' ? reason !== 'not_leading' : ['limit', 'paused'].includes(reason);
+  return isCause ? reason : '';
+}
+
+// The error that ends one session of a wait, with the word for `error.reason`.
+const causeError = (reason, text) => Object.assign(new Error(text), { reason });
+
+// Each answer of a daemon gives a word. After another error no daemon was found or the connection has ended, unless the
+// process could not even open a connection.
+const reasonOf = (error) => error.reason ?? (lacksDescriptor(error) ? '' : NO_DAEMON);
 
 // Follows the lines of one stream. The daemon sends one every second, so this needs no timer.
 class Cause {
@@ -12,9 +28,20 @@ class Cause {
     this.text = 'the daemon does not answer'; // Empty if the daemon names nothing that is wrong.
     this.goal = isLock ? 'for the lock' : 'to lead';
     this.logged = '';
+    this.word = ''; // The last cause that the daemon has named and not ended.
+    this.heardAt = -Infinity;
+  }
+
+  // The error of a call that has given up for `word`. Without a word, the cause may have arrived since then. The last
+  // word of a daemon that hangs is out of date.
+  failure(word, now) {
+    return causeError(now - this.heardAt >= 1e6 * SILENCE ? NO_DAEMON : word || this.word, this.text);
   }
 
   hear({ event, reason, text }, now) {
+    this.heardAt = now;
+    if (['pending', 'granted', 'lost'].includes(event)) this.word = wordOf({ event, reason });
+    if (event === 'lost' && this.word) this.text = text; // A call may give up in the moment of this refusal.
     if (event === 'pending') this.text = this.isJob || !['not_leading', 'held'].includes(reason) ? text : '';
     if (event === 'joined' || event === 'granted') this.text = '';
     if (event === 'joined') this.quietUntil = Math.max(this.quietUntil, now + QUIET_AFTER_JOIN_NS);
@@ -25,4 +52,4 @@ class Cause {
   }
 }
 
-module.exports = { Cause };
+module.exports = { Cause, causeError, reasonOf, wordOf };

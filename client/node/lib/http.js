@@ -63,6 +63,8 @@ async function* ask(address, method, path, { body, signal, timeout }) {
   }
 }
 
+const lacksDescriptor = ({ cause = {} }) => cause.code === 'EMFILE' || cause.code === 'ENFILE';
+
 async function askForLine(address, method, path, signal) {
   for await (const line of ask(address, method, path, { signal, timeout: SILENCE })) return line;
 }
@@ -85,4 +87,4 @@ function pauser(election, options, signal) {
   };
 }
 
-module.exports = { RETRY_AFTER, SILENCE, ask, askForLine, later, onAbort, pathOf, pauser, warn };
+module.exports = { RETRY_AFTER, SILENCE, ask, askForLine, lacksDescriptor, later, onAbort, pathOf, pauser, warn };

@@ -1,6 +1,7 @@
 // Leads through the daemon of this host.
 'use strict';
 
+const { reasonOf } = require('./cause');
 const { BellwetherError } = require('./error');
 const { find } = require('./find');
 const { onAbort, pauser, warn } = require('./http');
@@ -20,7 +21,7 @@ async function campaign(election, options, wishes, wait = new Wait(options.timeo
   const pause = pauser(election, options, waiting.signal);
   const forget = onAbort(signal, () => waiting.abort());
   wait.watch(() => waiting.abort());
-  let complaint;
+  let complaint, reason;
   try {
     while (!waiting.signal.aborted) {
       try {
@@ -30,6 +31,7 @@ async function campaign(election, options, wishes, wait = new Wait(options.timeo
       } catch (error) {
         if (error instanceof BellwetherError) throw error;
         complaint = wait.complaint(error.message, waiting.signal.aborted);
+        reason = reasonOf(error);
         await pause(wait.judge(error));
       }
     }
@@ -38,7 +40,7 @@ async function campaign(election, options, wishes, wait = new Wait(options.timeo
     forget();
   }
   if (signal && signal.aborted) return null;
-  throw new BellwetherError('timeout', complaint);
+  throw Object.assign(new BellwetherError('timeout', complaint), { reason });
 }
 
 // Work that had to stop has not failed.

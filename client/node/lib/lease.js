@@ -3,6 +3,7 @@
 
 const { BellwetherError } = require('./error');
 const { exitAsStuck } = require('./exit');
+const { SILENCE } = require('./http');
 const { LONGEST_TIMER } = require('./options');
 const { UPTIME_STEP, monotonicNs, uptimeNs } = require('./platform');
 
@@ -31,38 +32,69 @@ class Lease {
     this.askedAt = monotonicNs();
     this.stopAskedAt = -Infinity;
     this.onFirstSign = undefined;
+    this.onConfirmed = undefined;
     this.extend(grant);
   }
 
   extend(line, left = timeLeftOf(line)) {
     if (this.isDropped || this.isStuck) return;
-    this.line = line;
+    this.line = this.lineOfHost = line;
+    if (this.onConfirmed) {
+      if (left > 0) this.onConfirmed(); // The lines that have waited for the event loop begin with old deadlines.
+      return;
+    }
     clearTimeout(this.expiry);
     this.expiry = setTimeout(() => this.end('expired'), left);
   }
 
+  // Takes a deadline of a newer token, which the daemon grants if a hand-over is called off. The work gets no time from
+  // that deadline. But no other host can have led while the deadlines of this host follow each other without a gap.
+  noteDeadlineOfHost(line) {
+    if (!this.isDropped && !this.isStuck && line.clock_ns < this.lineOfHost.valid_until_ns) this.lineOfHost = line;
+  }
+
   // Runs the work. In the result, `ended` is the reason of the signal if the leadership did not outlast the work, and
-  // `lateness` what to log if its last deadline did not.
-  async run(work) {
+  // `lateness` what to log if its last deadline did not. If the work succeeds, `confirm` runs before the result counts.
+  async run(work, confirm) {
     const { signal } = this.ending;
     try {
       await work({ token: this.token, signal, mayAct: () => this.mayAct(), timeLeft: () => this.timeLeft() });
-      return { ended: signal.reason, failed: false, lateness: this.lateness() };
+      const returnedAt = monotonicNs();
+      if (confirm) await confirm();
+      return { ended: signal.reason, failed: false, lateness: this.lateness(returnedAt) };
     } catch (error) {
       const obeyed = signal.aborted && (error === signal.reason || Object(error).name === 'AbortError');
-      return { ended: signal.reason, failed: !obeyed, error, lateness: this.lateness() };
+      return { ended: signal.reason, failed: !obeyed, error, lateness: this.lateness(monotonicNs()) };
     } finally {
       clearTimeout(this.watchdog);
       this.drop('left');
     }
   }
 
-  lateness() {
+  // After a stall or a blocked event loop, the deadline may have passed before any timer could fire. A new deadline for
+  // the same token shows that no other process has led meanwhile. Without one, the leadership ends as expired.
+  async confirm(endOfStream) {
+    const { signal } = this.ending;
+    if (signal.aborted || this.timeLeft() > 0) return;
+    clearTimeout(this.expiry);
+    clearTimeout(this.watchdog); // Work that has returned is not stuck.
+    const isConfirmed = await new Promise((resolve) => {
+      const giveUp = () => resolve(false);
+      this.onConfirmed = () => resolve(true);
+      signal.addEventListener('abort', giveUp);
+      endOfStream.then(giveUp);
+      // Other work may block the event loop again, and then this timer fires before the waiting lines are read.
+      this.expiry = setTimeout(() => setImmediate(giveUp), SILENCE);
+    });
+    if (!isConfirmed) this.end('expired');
+  }
+
+  lateness(returnedAt) {
     const { reason } = this.ending.signal;
-    const late = -untilDeadlineOf(this.line);
-    if (!reason || late <= LATE) return undefined;
-    return `has returned ${(late / 1000).toFixed(1)} s after its last deadline (${reason.code}), so it may have run ` +
-      'beside the next leader';
+    const lateFor = (line) => -untilDeadlineOf(line) - (monotonicNs() - returnedAt) / 1e6;
+    if (!reason || lateFor(this.lineOfHost) <= LATE) return undefined;
+    return `has returned ${(lateFor(this.line) / 1000).toFixed(1)} s after its last deadline (${reason.code}), so it ` +
+      'may have run beside the next leader';
   }
 
   // Ends the leadership, and calls `onStuck`, when the work has not called mayAct() for `stuckAfter`. That work may go

@@ -5,6 +5,7 @@ const { BellwetherError } = require('./error');
 const { warn } = require('./http');
 const { campaign, release } = require('./lead');
 const { check, promisesOf } = require('./options');
+const { hasOwnError } = require('./outcome');
 const { LockWait } = require('./wait');
 
 async function lock(name, work, options = {}) {
@@ -18,11 +19,10 @@ async function lock(name, work, options = {}) {
   let value;
   const result = await session.hold(async (leadership) => {
     value = await work(leadership);
-    session.lease.checkClock(); // After a stall or a blocked event loop, no timer has fired yet.
   }, options, (text) => warn(name, options, text));
   const isReleased = await release(session, result, options);
-  const { ended, failed, error } = result;
-  if (failed) throw error;
+  const { ended, error } = result;
+  if (hasOwnError(result, options)) throw error;
   if (ended || !isReleased) {
     const why = ended ? ended.code : 'the daemon did not take it back';
     throw new BellwetherError('interrupted', `the lock was lost while the work ran: ${why}`);

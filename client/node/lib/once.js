@@ -5,6 +5,7 @@ const { BellwetherError } = require('./error');
 const { warn } = require('./http');
 const { campaign } = require('./lead');
 const { check } = require('./options');
+const { hasOwnError } = require('./outcome');
 
 const EARLY = 250; // Milliseconds. A timer that fires so much too early still means the next slot.
 const LONGEST_WAIT = 3600000; // What the daemon is told of a longer timeout. It needs to know only of short ones.
@@ -60,7 +61,7 @@ async function runJob(session, job, options, complain) {
   // A job that blocks the event loop may have lost its session unnoticed. Only the daemon knows.
   const isAccepted = !isStuck && await session.report('stopped', hasBegun ? outcome : { unused: 1 });
   session.close();
-  if (failed) throw error;
+  if (hasOwnError({ failed, error }, options)) throw error;
   if (ended || !isAccepted) {
     const why = ended ? ended.code : 'the daemon has not accepted its success';
     throw new BellwetherError('interrupted', `the leadership ended while the job ran: ${why}`);

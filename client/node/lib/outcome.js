@@ -20,4 +20,8 @@ function mayGoOn({ failed, error }, { releaseOnError, signal }) {
   return failed && (!releaseOnError || isCancelled);
 }
 
-module.exports = { CLEAN_STOP, FAILED, STUCK, isStopped, mayGoOn };
+// Whether the caller of lock() or once() gets the error of the work. Work that throws the reason of the program's
+// signal counts as interrupted, because that reason would tell the caller that the work never began.
+const hasOwnError = ({ failed, error }, { signal }) => failed && !(signal && signal.aborted && error === signal.reason);
+
+module.exports = { CLEAN_STOP, FAILED, STUCK, hasOwnError, isStopped, mayGoOn };

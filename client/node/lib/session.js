@@ -2,9 +2,9 @@
 'use strict';
 
 const { setImmediate: nextTurn, setTimeout: sleep } = require('node:timers/promises');
-const { Cause } = require('./cause');
+const { Cause, causeError, wordOf } = require('./cause');
 const { BellwetherError } = require('./error');
-const { RETRY_AFTER, ask, askForLine, later, onAbort, pathOf, warn } = require('./http');
+const { RETRY_AFTER, ask, askForLine, lacksDescriptor, later, onAbort, pathOf, warn } = require('./http');
 const { Lease, spanOf, timeLeftOf, uptimeDeadlineOf } = require('./lease');
 const { CLEAN_STOP, STUCK, isStopped } = require('./outcome');
 const { clockError, monotonicNs } = require('./platform');
@@ -22,9 +22,8 @@ const REVOKED = 'the leadership was revoked before the work could begin';
 const LONGEST_SHORTAGE_NS = 5e9; // The last report of a job or a lock waits so long at most for a free descriptor.
 const LONGEST_JOIN = 1000; // A call that gives up waits so many ms at most for the secret that its last report needs.
 
-const lacksDescriptor = ({ cause = {} }) => cause.code === 'EMFILE' || cause.code === 'ENFILE';
-const refusalOf = ({ reason, code = reason, text, final = FINAL.has(reason) }) =>
-  (final ? new BellwetherError(code, text) : Object.assign(new Error(text), { reason }));
+const refusalOf = ({ event, reason, code = reason, text, final = FINAL.has(reason) }) =>
+  (final ? new BellwetherError(code, text) : causeError(wordOf({ event, reason }), text));
 const tooOld = (text) => Object.assign(new BellwetherError('bad_request', text), { isOfOldDaemon: true });
 
 // One request serves all sessions of one wait.
@@ -127,7 +126,7 @@ class Session {
     if (timeLeftOf(line) > 0) {
       this.lateSince = Infinity;
     } else if (now - this.lateSince > 1e6 * spanOf(line)) { // Lines that have waited for a pause are read faster.
-      throw later(LATE);
+      throw Object.assign(later(LATE), { reason: '' });
     } else {
       this.lateSince = Math.min(this.lateSince, now);
     }
@@ -143,21 +142,22 @@ class Session {
       });
       if (this.wantsLock) { // Its work runs only once, so a revoke that has arrived must come first.
         this.lease = new Lease(grant);
-        this.follow();
+        this.following = this.follow();
       }
       await nextTurn(); // The handler of a signal that came together with the grant runs first.
       signal.throwIfAborted();
       if (!this.wantsLock) this.lease = new Lease(grant);
-      else if (!this.lease.checkClock()) throw new Error(REVOKED);
+      else if (!this.lease.checkClock()) throw causeError('', REVOKED);
     } catch (error) {
       if (this.lease) this.lease.drop('left');
+      const { word } = this.cause; // The lines that follow the last report may end this cause.
       const isFree = await this.decline(this.reportsEnd && isStopped(signalOfProgram));
       this.close();
       if (this.wantsSlot && !isFree) {
         const why = signal.aborted ? 'the call has ended' : error;
         throw new BellwetherError('interrupted', `this process has claimed the slot, but could not begin: ${why}`);
       }
-      throw signal.aborted && !(error instanceof BellwetherError) ? new Error(this.cause.text) : error;
+      throw signal.aborted && !(error instanceof BellwetherError) ? this.cause.failure(word, monotonicNs()) : error;
     } finally {
       forget();
     }
@@ -168,7 +168,7 @@ class Session {
       const heard = await this.nextEvent();
       if (heard.event === 'joined' && this.wantsSlot && !heard.slot) throw tooOld(NO_JOBS);
       if (heard.event === 'joined' && this.wantsLock && !heard.lock) throw tooOld(NO_LOCKS);
-      if (heard.event === 'revoke') throw new Error(REVOKED);
+      if (heard.event === 'revoke') throw causeError('', REVOKED);
       if (heard.event === 'lost') throw refusalOf(heard);
       if (['granted', 'extended'].includes(heard.event) && timeLeftOf(heard) > 0) return heard;
     }
@@ -186,7 +186,11 @@ class Session {
       reported = Promise.all([this.reportEnd(STUCK), sleep(lease.untilReport())])
         .then(() => this.report('stopped', STUCK)).then(() => this.close());
     });
-    const result = await lease.run(work).finally(forget);
+    const confirm = () => {
+      forget(); // The work is over, so the signal of the program can no longer cut it short.
+      return lease.confirm(this.following);
+    };
+    const result = await lease.run(work, this.wantsLock && confirm).finally(forget);
     if (result.lateness) complain(`the work ${result.lateness}`);
     await reported;
     return { ...result, isStuck: lease.isStuck };
@@ -199,6 +203,7 @@ class Session {
       for (;;) {
         const heard = await this.nextEvent();
         if (heard.event === 'extended' && heard.token === lease.token) lease.extend(heard);
+        else if (heard.valid_until_ns !== undefined) lease.noteDeadlineOfHost(heard);
         if (heard.event === 'revoke') lease.askToStop(heard.reason);
         if (heard.event === 'lost') lease.drop(heard.reason);
       }

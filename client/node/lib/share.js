@@ -112,6 +112,7 @@ class Share {
       const { token, nominal } = seat.grant;
       if (seat.term) {
         if (seat.term.lease.token === token) seat.term.lease.extend(heard, left);
+        else seat.term.lease.noteDeadlineOfHost(heard);
       } else if (left > 0) {
         this.run(seat, new Lease({ ...heard, token, nominal }));
       }

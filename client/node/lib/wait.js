@@ -75,13 +75,11 @@ class LockWait extends Wait {
   }
 
   hear({ event, reason, text }) {
-    const isObstacle = event === 'pending' ? reason !== 'not_leading' : event === 'lost' && reason === 'limit';
-    if (!isObstacle && !['joined', 'pending', 'granted'].includes(event)) return;
-    this.isHindered = isObstacle;
-    if (isObstacle) {
-      this.lastObstacle = text;
-      this.firstHinderedAfter = Math.min(this.firstHinderedAfter, this.waited());
-    }
+    const isLimit = event === 'lost' && reason === 'limit'; // The lock may be free, so a try-lock goes on.
+    if (!isLimit && !['joined', 'pending', 'granted'].includes(event)) return;
+    this.isHindered = event === 'pending' && reason !== 'not_leading';
+    if (this.isHindered || isLimit) this.lastObstacle = text;
+    if (this.isHindered) this.firstHinderedAfter = Math.min(this.firstHinderedAfter, this.waited());
     this.watch(this.onEnd);
   }
 

@@ -1,3 +1,4 @@
+/* global Atomics, SharedArrayBuffer */
 'use strict';
 
 const assert = require('node:assert/strict');
@@ -9,11 +10,13 @@ const { Cause } = require('../lib/cause');
 const { LockWait } = require('../lib/wait');
 const { FakeNode } = require('../testing');
 
+const SHORT_LEASE = 1500; // Longer than a stall of the host.
 const HELD = { event: 'pending', reason: 'held', text: 'it is held' };
 const FREE = { event: 'pending', reason: 'not_leading', text: 'an election runs' };
 const LIMIT = { event: 'lost', reason: 'limit', final: false, text: 'too many names' };
 
 const tokenOf = ({ token }) => token;
+const block = (milliseconds) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, milliseconds);
 const untilTold = ({ signal }) => signal.aborted || events.once(signal, 'abort');
 
 async function setUp(context) {
@@ -68,6 +71,57 @@ test('interrupted work gives its own error, but not its abort', async (context) 
   await assert.rejects(granted(revoked(({ signal }) => sleep(1, null, { signal }))), { code: 'interrupted' });
 });
 
+test('work that throws the reason of the caller\'s signal does not look like a wait that gave up', async (context) => {
+  const { node } = await setUp(context);
+  const once = (name, ...rest) => bellwether.once(name, '1d', ...rest);
+  for (const call of [bellwether.lock, once]) {
+    const limit = new AbortController();
+    const work = () => {
+      limit.abort(new Error('the request is over'));
+      limit.signal.throwIfAborted();
+    };
+    const result = call('stock', work, { runDir: node.runDir, signal: limit.signal });
+    await Promise.all([node.grant(), assert.rejects(result, { code: 'interrupted', message: /cancelled/ })]);
+    await node.until(() => !node.candidates.size, 'the call has not left');
+  }
+});
+
+// The work blocks the event loop beyond its deadline. `meanwhile` writes the lines that wait for the loop by then.
+async function blocking(context, meanwhile, options) {
+  const { node, logged, granted } = await setUp(context);
+  const call = granted(async (held) => {
+    node.extend(held.token, SHORT_LEASE);
+    while (held.timeLeft() > SHORT_LEASE) await sleep(1);
+    node.extend(held.token, 100); // This line is out of date when the call reads it.
+    block(SHORT_LEASE + 200);
+    meanwhile(node, held);
+    return 'migrated';
+  }, options);
+  return { result: await call.catch((error) => `${error.code}: ${error.message}`), logged };
+}
+
+test('work that has blocked the event loop gives its value if the daemon confirms the token', async (context) => {
+  const confirm = (node, { token }) => node.extend(token);
+  assert.deepEqual(await blocking(context, confirm), { result: 'migrated', logged: [] });
+  assert.deepEqual(await blocking(context, confirm, { stuckAfter: SHORT_LEASE }), { result: 'migrated', logged: [] });
+  const stopping = new AbortController();
+  const stopAfterwards = (...given) => {
+    setImmediate(() => stopping.abort());
+    setTimeout(confirm, 50, ...given);
+  };
+  assert.equal((await blocking(context, stopAfterwards, { signal: stopping.signal })).result, 'migrated');
+});
+
+test('work that has blocked the event loop is interrupted if it was told or the lock was lost', async (context) => {
+  for (const [reason, meanwhile] of [
+    ['expired', (node, { token, mayAct }) => mayAct() || node.extend(token)],
+    ['silent', (node) => node.lose('silent')],
+    ['shutdown', (node, { token }) => node.revoke(token, 'shutdown')],
+    ['expired', (node) => node.vanish()],
+    ['expired', (node) => node.grants.set(1, node.grantOf(node.lastToken)) && node.extend(1)],
+  ]) assert.match((await blocking(context, meanwhile)).result, new RegExp(`^interrupted: .*${reason}$`));
+});
+
 test('a deadline that only the clock shows, stuck work and a dead daemon interrupt the call', async (context) => {
   const { node, granted } = await setUp(context);
   const { bigint } = process.hrtime;
@@ -113,7 +167,8 @@ test('a nested call waits for its own name only, and a timeout logs nothing', as
 test('a try-lock gives up soon if another host holds the lock', async (context) => {
   const { node, lock, granted } = await setUp(context);
   node.announce({ leader: 'b' });
-  await assert.rejects(lock(tokenOf, { timeout: 0 }), { code: 'timeout', message: /another call holds.*"stock"/ });
+  const held = { code: 'timeout', reason: 'held', message: /another call holds.*"stock"/ };
+  await assert.rejects(lock(tokenOf, { timeout: 0 }), held);
   assert.equal(node.candidates.size, 0);
   assert.equal(await granted(tokenOf), node.lastToken);
 });
@@ -134,7 +189,10 @@ test('the call tries again in silence after a limit', async (context) => {
   await node.lose('limit', 'too many names');
   assert.equal(await node.grant(), await call);
   node.welcome = (stream) => stream.write(`${JSON.stringify(LIMIT)}\n`);
-  await assert.rejects(lock(tokenOf, { timeout: 0 }), { code: 'timeout', message: /try: too many names/ });
+  const start = Date.now();
+  const limited = { code: 'timeout', reason: 'limit', message: /try: too many names/ };
+  await assert.rejects(lock(tokenOf, { timeout: 0 }), limited);
+  assert.ok(Date.now() - start > 4900, 'the try-lock has taken the limit for a holder');
   assert.deepEqual(logged, []);
 });
 
@@ -169,10 +227,10 @@ test('when a call gives up, and how long it pauses after a limit', () => {
   };
   for (const [timeout, story, end] of [
     [0, [], 5000], [100, [], 1000], [3000, [], 3000], [undefined, [[0, HELD]], Infinity], [0, [[0, FREE]], 5000],
-    [0, [[1000, HELD]], 1200], [0, [[1000, paused]], 1200], [0, [[1000, LIMIT]], 1200], [500, [[0, HELD]], 500],
+    [0, [[1000, HELD]], 1200], [0, [[1000, paused]], 1200], [0, [[1000, LIMIT]], 5000], [500, [[0, HELD]], 500],
     [3000, [[2900, HELD]], 3100], [0, [[0, HELD], [100, { event: 'alive' }]], 200], [0, [[0, HELD], [100, FREE]], 5000],
     [0, [[0, HELD], [100, FREE], [150, HELD]], 200], [500, [[0, LIMIT], [200, joined]], 1000],
-    [0, [[0, HELD], [100, { event: 'granted' }]], 5000],
+    [0, [[0, HELD], [100, { event: 'granted' }]], 5000], [0, [[0, LIMIT], [1000, HELD]], 1200],
   ]) assert.equal(waitOf(timeout, story).limit(), end, JSON.stringify([timeout, story]));
   const pauses = [0, 1000, 3000, 60000].map((time) => waitOf(undefined, [[time, LIMIT]]).judge({ ...LIMIT }).pause);
   assert.deepEqual(pauses, [200, 500, 1500, 2000]);

@@ -10,7 +10,7 @@ export async function accepted(signal: AbortSignal): Promise<string | null> {
     const ran: boolean = await once('report', '1d', ({ slot }) => slot.toISOString());
     for await (const news of watch('jobs', { signal })) if (ran && news.isLeader) break;
   } catch (error) {
-    if (error instanceof BellwetherError) return error.code;
+    if (error instanceof BellwetherError) return error.reason ?? error.code;
   }
   return (await leader('jobs')).leader;
 }
