@@ -30,7 +30,7 @@ from lab.fleet import Fleet
 from lab.process import Command, Failure, Process, cleaning_up
 
 # Prints the microseconds of each call. CALL in an argument becomes the number of the call. The pause between the
-# calls keeps them below the limit of new names.
+# calls keeps them below the rate to which 0.12.0 limits new names.
 TIMED_CALLS = """for ((call = 0; call <= $0; ++call)); do
     begin=${EPOCHREALTIME/[.,]}; "${@//CALL/$call}" || exit; echo $((${EPOCHREALTIME/[.,]} - begin)); sleep 0.125
 done"""

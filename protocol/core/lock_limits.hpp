@@ -19,13 +19,13 @@ public:
     using Elections = std::map<ElectionName, Election>;
 
     // Returns why a call for this lock has to wait. If it need not, this returns "" and counts the call.
-    [[nodiscard]] std::string admit(const ElectionName& name, const Host& host, const Elections& elections,
-                                    std::size_t free_sessions);
+    [[nodiscard]] std::string admit(const SessionJoin& wish, bool is_declared, const Host& host,
+                                    const Elections& elections, std::size_t free_sessions);
 
 private:
     // A token bucket in one number: by then, all names that were begun so far have had their time.
     Time paid_at_ = long_ago;
-    std::vector<ElectionName> recent_;  // The names that were locked last, the oldest first.
+    std::vector<ElectionName> recent_;  // The names that were locked last over HTTP, the oldest first.
 };
 
 }  // namespace bellwether::protocol

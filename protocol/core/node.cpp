@@ -210,7 +210,8 @@ void Node::join(SessionId id, const SessionJoin& wish) {
     const auto lack_for_lock = [&] {
         const std::size_t free_sessions = host_.is_worker() ? max_sessions_of_worker - sessions_without_shards()
                                                             : max_sessions - host_.sessions.size();
-        return lock_limits_->admit(wish.election, host_, elections_, free_sessions);
+        const bool is_declared = declared_settings(wish.election.view()) != nullptr;
+        return lock_limits_->admit(wish, is_declared, host_, elections_, free_sessions);
     };
     if (!host_.may_lead()) {
         refuse("observer", "this node is an observer: its host can not lead");

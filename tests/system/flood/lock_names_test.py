@@ -5,6 +5,12 @@ import time
 import harness
 
 CLOUD, PATIENT = {"lease": "1s"}, {"lease": "18s", "heartbeat": "250ms"}
+DECLARED = '[elections.ledger]\ncandidate = "session"'
+TRY_LEDGER = """
+import bellwether
+with bellwether.lock("ledger", timeout=0):
+    print("ran")
+"""
 
 
 class _Orders(harness.TestCase):
@@ -12,7 +18,7 @@ class _Orders(harness.TestCase):
     on_workers = False
 
     def setUp(self):
-        self.all = self.mesh(start=False, workers=4, synced=False, judged=False)
+        self.all = self.mesh(config=DECLARED, start=False, workers=4, synced=False, judged=False)
         self.all.timing = self.timing
         self.all.give(self.all.file())
         self.all.boot()
@@ -42,6 +48,10 @@ class _Orders(harness.TestCase):
         harness.holds(lambda: callers[0].poll() is None, "the orders go on", 5)
         self.all.job("mailer").run_on(second).working()
         self.assertEqual(third.cli("run", "--election", "report", "--once-per", "1h", "--", "echo", "ran").out, "ran\n")
+        for name in range(5):
+            self.assertEqual(third.cli("run", "--election", f"cron-{name}", "--lock", "--wait", "5s", "--", "true").err, "")
+            package = {"PYTHONPATH": str(harness.ROOT / "client/python")}
+            self.assertEqual(third.run(harness.PYTHON, "-B", "-c", TRY_LEDGER, env=package).out, "ran\n")
         self.assertIsNone(callers[0].poll(), "the other work has started only after the orders")
         granted = sum(int(words[-1]) for words in self.results(callers))
         print(f"{granted} locks were granted in {time.monotonic() - began:.0f} s")

@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <gmock/gmock.h>
@@ -36,6 +37,23 @@ protected:
 
     SessionId call(Id host, const std::string& lock) {
         return mesh.campaign(host, {.election = lock, .priority = 1, .is_of_package = true, .is_lock = true});
+    }
+
+    // As `run --lock` and C++ call, over ZeroMQ.
+    SessionId run(Id host, const std::string& lock) {
+        return mesh.campaign(host, {.election = lock, .priority = 1, .is_lock = true});
+    }
+
+    // How many of these names join over HTTP at once. Each call gives up again.
+    int begin_names(Id host, const std::string& prefix, int count) {
+        int begun = 0;
+        for (int number = 0; number < count; ++number) {
+            const SessionId session = call(host, prefix + std::to_string(number));
+            if (!refusal_of(session).empty()) continue;
+            mesh.resign(session, {.is_unused = true});
+            ++begun;
+        }
+        return begun;
     }
 
     void add_takers(const std::vector<Id>& hosts, int threads, const std::string& lock) {
@@ -142,6 +160,54 @@ TEST_F(BusyLocks, TheEndOfATurnCutsNoHolderShort) {
     mesh.elapse_until(acts(next_here), 50ms);
 }
 
+TEST_F(BusyLocks, AHostKeepsItsLockForItsTurnAndThenLogsWhyItLetsGo) {
+    const SessionId first = call(1, "db");
+    mesh.elapse_until(acts(first));
+    const SessionId second = call(1, "db");
+    call(1, "db");
+    const SessionId elsewhere = call(2, "db");
+    mesh.elapse(60ms);
+    mesh.resign(first);
+    mesh.elapse_until(acts(second), 5ms);
+    std::vector<std::string> said;
+    mesh.be_witnessed([&](const Host&, Time, Time, const Event&, const Actions& actions) {
+        for (const Action& action : actions) {
+            const auto* decision = std::get_if<Decision>(&action);
+            if (decision != nullptr && decision->rule == Rule::handover_let_go) said.push_back(words(*decision));
+        }
+    });
+    mesh.elapse(60ms);
+    mesh.resign(second);
+    mesh.elapse_until(acts(elsewhere), 50ms);
+    EXPECT_THAT(said, testing::ElementsAre(testing::StartsWith("the turn of this host is over, ")));
+}
+
+TEST_F(BusyLocks, OtherWorkGoesToTheBestRankedHostAndNotRound) {
+    const auto stand = [&](Id host) { return mesh.campaign(host, {.election = "mail", .priority = 1}); };
+    const SessionId leader = stand(2);
+    mesh.elapse_until(acts(leader));
+    stand(1);
+    const SessionId best = stand(3);
+    mesh.elapse(200ms);
+    mesh.resign(leader);
+    mesh.elapse_until(acts(best), 50ms);
+}
+
+TEST_F(BusyLocks, AWorkerOfLowerPriorityGetsNoTurn) {
+    const auto stand = [&](Id host, std::uint16_t priority) {
+        return mesh.campaign(host, {.election = "db", .priority = priority, .is_lock = true});
+    };
+    SessionId holder = stand(workers[0], 5);
+    mesh.elapse_until(acts(holder));
+    stand(workers[1], 1);
+    for (const Id next : {workers[2], workers[0], workers[2]}) {
+        const SessionId waiter = stand(next, 5);
+        mesh.elapse(200ms);
+        mesh.resign(std::exchange(holder, waiter));
+        mesh.elapse_until(acts(holder), 100ms);
+    }
+}
+
 TEST_F(BusyLocks, AServiceOfHigherPriorityNeedNotWaitForTheTurnsOfAllHosts) {
     const SessionId holder = call(2, "db");
     mesh.elapse_until(acts(holder));
@@ -179,8 +245,8 @@ TEST_F(BusyLocks, AHostBeginsABurstOfNewNamesAndThenEightASecond) {
         const auto begin = [&] {
             return refusal_of(call(host, "order-" + std::to_string(host) + '-' + std::to_string(names++)));
         };
-        for (int each = 0; each < 20; ++each) EXPECT_EQ(begin(), "");
-        EXPECT_THAT(begin(), testing::ContainsRegex("8 new names a second, after a burst of 20: hash"));
+        for (int each = 0; each < 64; ++each) EXPECT_EQ(begin(), "");
+        EXPECT_THAT(begin(), testing::ContainsRegex("8 new names a second, after a burst of 64: hash"));
         EXPECT_EQ(refusal_of(call(host, "order-" + std::to_string(host) + "-0")), "") << "the name is not new";
         EXPECT_EQ(refusal_of(mesh.campaign(host, {.election = "service", .priority = 1})), "");
         int begun = 0;
@@ -203,9 +269,30 @@ TEST_F(BusyLocks, OnlyTheLast64NamesOfAHostAreNotNew) {
         ASSERT_TRUE(begin(user));
     }
     for (int user = 36; user < 100; ++user) EXPECT_TRUE(begin(user));
-    int begun = 0;
-    for (int user = 0; user < 36; ++user) begun += begin(user) ? 1 : 0;
-    EXPECT_EQ(begun, 19);
+    EXPECT_EQ(begin_names(1, "other-", 60), 60);
+    EXPECT_EQ(begin_names(1, "user-", 36), 3);
+}
+
+TEST_F(BusyLocks, LocksOverZeroMqNeitherMeetTheRateOfNewNamesNorUseItUp) {
+    for (const Id host : {Id{1}, workers[0]}) {
+        const std::string prefix = "on-" + std::to_string(host);
+        for (int each = 0; each < 70; ++each) {
+            const SessionId session = run(host, prefix + "-tenant-" + std::to_string(each));
+            EXPECT_EQ(refusal_of(session), "");
+            mesh.resign(session, {.is_unused = true});
+        }
+        mesh.elapse(1ms);  // The sessions end.
+        EXPECT_EQ(begin_names(host, prefix + "-order-", 70), 64);
+        EXPECT_EQ(refusal_of(run(host, prefix + "-cron")), "");
+    }
+}
+
+TEST_F(BusyLocks, ADeclaredNameIsNeverNew) {
+    for (const Id host : {Id{1}, workers[0]}) {
+        EXPECT_EQ(refusal_of(call(host, "default")), "");
+        EXPECT_EQ(begin_names(host, "order-" + std::to_string(host) + '-', 70), 64);
+        EXPECT_EQ(refusal_of(call(host, "default")), "");
+    }
 }
 
 class BusyLocksWithLongTimers : public BusyLocks {
@@ -222,6 +309,28 @@ TEST_F(BusyLocksWithLongTimers, AVoterMayForgetANameALeaseAfterAWorkerHasRelease
         mesh.elapse(125ms);
     }
     EXPECT_LT(mesh.status(1).elections.size(), 128U + 6 * 8 + 10);
+}
+
+TEST_F(BusyLocksWithLongTimers, ANameThatTheHostHasForgottenIsNewAgain) {
+    EXPECT_EQ(begin_names(1, "order-", 64), 64);
+    mesh.elapse(10s);
+    mesh.suspend_all(forget_after);
+    mesh.elapse(20s);
+    EXPECT_EQ(begin_names(1, "order-", 70), 64);
+}
+
+TEST_F(BusyLocksWithLongTimers, ATurnEndsOnTimeWhileTheNextCallWaitsForTheDeadlineOfASubscriber) {
+    mesh.subscribe(1);
+    const SessionId holder = call(1, "db");
+    mesh.elapse_until(acts(holder));
+    call(1, "db");
+    call(2, "db");
+    mesh.elapse(20ms);
+    mesh.resign(holder);
+    mesh.elapse(70ms);
+    EXPECT_EQ(mesh.election(1, "db").heir, nobody);
+    mesh.elapse(15ms);
+    EXPECT_EQ(mesh.election(1, "db").heir, NodeId{2});
 }
 
 TEST_F(BusyLocksWithLongTimers, AWorkerThatMissesABriefLeaderDoesNotHoldUpTheNextTurns) {
@@ -244,6 +353,28 @@ TEST_F(BusyLocks, WaitersLeaveSessionsToOtherLocksAndOtherWork) {
     EXPECT_EQ(fill(1, "first"), 512);
 }
 
+TEST_F(BusyLocks, WaitersOverZeroMqLeaveSessionsToOtherWork) {
+    int joined = 0;
+    for (int each = 0; each < 150; ++each)
+        joined += refusal_of(run(workers[0], "lock" + std::to_string(each % 10))).empty() ? 1 : 0;
+    EXPECT_LE(joined, 80);
+    EXPECT_THAT(refusal_of(run(workers[0], "lock0")), testing::HasSubstr("on this host wait for a lock"));
+    for (int service = 0; service < 20; ++service)
+        EXPECT_EQ(refusal_of(mesh.campaign(workers[0], {.election = "service"})), "");
+}
+
+TEST_F(BusyLocks, HoldersOverZeroMqLeaveRoomForTheLocksThatTheyTakeInside) {
+    for (int tenant = 0; tenant < 99; ++tenant)
+        mesh.elapse_until(acts(run(workers[0], "tenant-" + std::to_string(tenant))));
+    EXPECT_THAT(refusal_of(call(workers[0], "ledger")), testing::HasSubstr("99 calls on this host hold a lock"));
+    mesh.elapse_until(acts(run(workers[0], "ledger")));
+}
+
+TEST_F(BusyLocks, TheFirstLockOfAHostJoinsEvenALongLineOfServices) {
+    for (int service = 0; service < 99; ++service) mesh.campaign(workers[0], {.election = "service"});
+    EXPECT_EQ(refusal_of(call(workers[0], "service")), "");
+}
+
 TEST_F(BusyLocks, AWorkerThatIsNearlyFullOfServicesStillTakesALock) {
     for (int service = 0; service < 99; ++service) mesh.campaign(workers[0], {.election = "service"});
     mesh.elapse_until(acts(call(workers[0], "db")));
@@ -257,6 +388,17 @@ TEST_F(BusyLocks, WaitersLeaveElectionsToOtherWork) {
     EXPECT_EQ(names, 12);
     EXPECT_THAT(refusal_of(call(1, "one-more")), testing::HasSubstr("use 12 names"));
     EXPECT_EQ(refusal_of(mesh.campaign(1, {.election = "another"})), "");
+    for (int name = 0; name < 9; ++name) EXPECT_EQ(refusal_of(run(1, "script" + std::to_string(name))), "");
+    EXPECT_THAT(refusal_of(run(1, "one-more")), testing::HasSubstr("1024 elections in use"));
+}
+
+TEST_F(BusyLocks, IdleElectionsCountAsFree) {
+    for (int name = 0; name < 100; ++name) mesh.resign(run(1, "idle" + std::to_string(name)), {.is_unused = true});
+    mesh.elapse(2s);
+    for (int name = 0; name < 901; ++name) mesh.campaign(1, {.election = "used" + std::to_string(name), .priority = 0});
+    int names = 0;
+    while (refusal_of(call(1, "lock" + std::to_string(names))).empty()) ++names;
+    EXPECT_EQ(names, 62);
 }
 
 TEST_F(BusyLocks, TheirOrdinaryLifeIsNoFindingAndFailsNoForecast) {
@@ -308,6 +450,17 @@ TEST_F(BusyLocks, ALackOfALeaderIsReportedAfterFourSecondsAndForAServiceAtOnce) 
     mesh.elapse(200ms);
     EXPECT_THAT(codes_on(3), testing::Contains("no_candidate"));
     EXPECT_FALSE(passes_forecast(3));
+}
+
+TEST_F(BusyLocks, TheFourSecondsWithoutALeaderBeginAfterADrain) {
+    mesh.elapse_until(is_answered(mesh.drain(3, 1h)));
+    const SessionId waiter = run(3, "db");
+    mesh.elapse(10s);
+    mesh.undrain(3);
+    for (const TrueTime end = mesh.now() + 2s; !mesh.acts(waiter); mesh.elapse(100us)) {
+        ASSERT_LT(mesh.now(), end);
+        ASSERT_TRUE(passes_forecast(3));
+    }
 }
 
 TEST_F(BusyLocks, ALostMajorityIsReportedAtOnce) {

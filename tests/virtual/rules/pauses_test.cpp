@@ -474,5 +474,19 @@ TEST_F(Pauses, AreRefusedWhileAVoterIsTooOld) {
     EXPECT_TRUE(mesh.status(1).pauses.empty());
 }
 
+TEST_F(Pauses, ALockGetsItsFourSecondsWithoutALeaderAfterThePause) {
+    run_on(1, {.election = "db", .is_lock = true});
+    mesh.elapse_until(any_works());
+    mesh.resign(sessions.back());
+    pause(1, "db");
+    run_on(1, {.election = "db", .is_lock = true});
+    mesh.elapse(10s);
+    mesh.command(1, {.kind = CommandKind::resume, .election = *ElectionName::parse("db")});
+    for (const TrueTime end = mesh.now() + 2s; working() == 0; mesh.elapse(100us)) {
+        ASSERT_LT(mesh.now(), end);
+        ASSERT_FALSE(mesh.status(1).lacks_leader(mesh.election(1, "db")));
+    }
+}
+
 }  // namespace
 }  // namespace bellwether::tests
