@@ -13,7 +13,8 @@ namespace {
 
 constexpr std::size_t max_waiting_questions = 1024;  // For the disk.
 
-// 23.6
+// A worker may write only the records of its own runs. Otherwise it could free a slot that another host has started, or
+// block a later slot (23.6).
 bool may_write(Instance life, const Record& record, const Ledger& ledger) {
     const bool is_its_own = record.claim.host == life && record.claim.number != 0 && !record.worker.empty();
     if (!is_its_own || record.is_declaration() || record.is_mark()) return false;
@@ -64,7 +65,10 @@ void Desk::hear(const JobsRequest& request, Route route, Ledger& ledger, Moment 
     for (Record& record : *records) {
         if (!is_allowed(record)) return;
         if (record.is_note()) record.claim = id_of_shared_note(record);
-        record.since = std::min(record.since, now.time_of_day + clock_tolerance);
+        // A worker must not date a record far ahead. But the clock of this voter may be the one that is wrong, and all
+        // voters would copy a success that it has dated back. So a run may have any time up to the end of its slot.
+        const TimeOfDay latest = record.is_run() ? std::max(now.time_of_day, record.slot.end()) : now.time_of_day;
+        record.since = std::min(record.since, latest + clock_tolerance);
         if (ledger.find(record).record != nullptr || may_add(record, ledger, now.time_of_day)) {
             ledger.merge(record, now.steady);
         }

@@ -128,7 +128,23 @@ TEST(RecordsOfWorkers, AVoterTakesNoClaimOfALaterSlotAndNoTimeOfTheFuture) {
     success.stage = Stage::ended;
     success.since += 1000h;
     EXPECT_TRUE(mesh.bring(1, {success}));
-    EXPECT_LT(mesh.host(1).records.read().at(0).since, new_year + 6min);
+    EXPECT_LT(mesh.host(1).records.read().at(0).since, new_year + 7min);  // Five minutes after the end of its slot.
+}
+
+TEST(RecordsOfWorkers, AVoterWithASlowClockDoesNotDateASuccessBack) {
+    CallingWorkers mesh;
+    const Id web = mesh.worker("web");
+    const Process& call = mesh.call(web, {.per = 24h, .takes = 3s});
+    mesh.elapse_until(has_started(call));
+    mesh.host(1).time_of_day_ahead = -48h;
+    for (const Id voter : {Id{2}, Id{3}}) mesh.delay(web, voter, 20ms);  // They get the end from the slow voter first.
+    EXPECT_EQ(mesh.end_of(call), "ran");
+    mesh.elapse(5s);
+    for (const Id voter : {Id{1}, Id{2}, Id{3}}) {
+        const Record record = mesh.host(voter).records.read().at(0);
+        EXPECT_EQ(record.stage, Stage::ended);
+        EXPECT_GE(record.since, new_year) << voter;
+    }
 }
 
 TEST(RecordsOfWorkers, NeitherAWithdrawnRecordNorAnOffsetLeadsToALaterSlot) {
