@@ -1,12 +1,16 @@
 """The recipe "Replacing each host" of docs/recipes.md. The test plays the cloud, and a script plays ssh."""
 
+import json
 import signal
+from contextlib import ExitStack
 from pathlib import Path
 
 import harness
 from harness import ROOT, manual, until
 from harness.places import environment
+from harness.scheduled import line
 from integration import faults
+from system.drill.hardware import Dials, Disk
 
 LINE, = manual.blocks("docs/recipes.md", "sh", "Replacing each host")
 SCRIPTS = {
@@ -17,8 +21,10 @@ SCRIPTS = {
 
 
 class _RollOut(harness.TestCase):
+    starts = True
+
     def setUp(self):
-        self.hosts = self.mesh("a b c", lease=2)
+        self.hosts = self.mesh("a b c", lease=2, start=self.starts)
         self.home = self.hosts.folder
         for name, text in SCRIPTS.items():
             (self.home / name).write_text(f"#!/bin/sh\n{text}\n")
@@ -101,6 +107,55 @@ class ReplaceHosts(_RollOut):
         c.start(file=self.hosts.file("c") + '[election]\ncandidate = "session"\n')  # A mesh of its own, and ready.
         self.assert_stops(program, "come back with the voter_list|on c says", ["c"])
         self.hosts.leader(among="a b")
+
+
+class TroubledVoter(_RollOut):
+    """Scheduled jobs need two voters with room on their disks and the right time. So only c may go down."""
+
+    starts = False
+    REBOOT, = manual.blocks("docs/maintenance.md", "sh")
+
+    def run_job(self):
+        return self.hosts["a"].run(*line("echo ran", per="1s")).out
+
+    def expect_that_only_c_may_go(self, trouble):
+        a, b, c = self.hosts
+        for host in a, b:
+            until(lambda: host.cli("forecast", status=None).status == 1, f"{host} knows of the trouble")
+            said = host.run("bash", "-c", f"systemctl() {{ :; }}; reboot() {{ :; }}\n{self.REBOOT}", status=1).text
+            self.assertRegex(said, f"demo would start no scheduled job without {host}, because {trouble}")
+            self.assertFalse(host.status()["draining"])
+            forecast = json.loads(host.cli("forecast", "--json", status=1).out)
+            self.assertEqual((forecast["survivable_failures"], len(forecast["jobs_need_this_voter"])), (1, 1))
+            host.cli("forecast", "--election", "default")
+            host.cli("forecast", "--election", "backups", status=1)
+        self.assertIn("but its scheduled jobs need a and b", c.cli("forecast").out)
+
+    def test_a_full_disk_keeps_the_others_up_and_its_voter_is_replaced(self):
+        c = self.hosts["c"]
+        disk = Disk(c, self.enterContext(ExitStack()))
+        self.hosts.boot()
+        until(self.run_job, "the job runs")
+        disk.use_up_room()
+        c.until_finding("disk_full")
+        self.expect_that_only_c_may_go("the disk of c is full")
+
+        program = self.roll_out(LINE.replace("c b a", "c"))
+        until(lambda: self.lines("ordered"), "it orders c")
+        faults.kill(c)
+        until(self.run_job, "the job runs without c")
+        for file in c.state_dir.iterdir():
+            file.unlink()
+        c.start()
+        self.assertEqual(program.wait(), 0, program.output())
+        until(lambda: self.hosts["a"].cli("forecast", status=None).status == 0, "a may go down again")
+
+    def test_a_wrong_clock_keeps_the_others_up(self):
+        clock = Dials(self.hosts["c"])
+        self.hosts.boot()
+        until(self.run_job, "the job runs")
+        clock.move_clock(-3600)
+        self.expect_that_only_c_may_go("the clock of c is 60 min behind")
 
 
 class Waits(_RollOut):

@@ -10,6 +10,7 @@
 #include "node/config/config_error.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/findings/findings.hpp"
+#include "protocol/findings/job_forecast.hpp"
 #include "protocol/findings/mesh_forecast.hpp"
 #include "protocol/status/workers.hpp"
 #include "tools/cli/exit_status.hpp"
@@ -45,21 +46,40 @@ std::string as_json(const Status& status, const MeshForecast& forecast, const pr
     map.field("cluster", status.cluster);
     map.field("node", status.name);
     write_fields(map, forecast);
+    map.list("jobs_need_this_voter", why_jobs_need(status, status.name));
     write_findings(map, faults);
     return protocol::to_json(frame).value_or("{}");
 }
 
+bool do_elections_survive(const MeshForecast& forecast) {
+    return forecast.without_leader.empty() && forecast.survivable_failures > 0;
+}
+
+// Jobs count only against the voter that answers, so that the voter with the trouble can be taken down for its repair.
+bool passes(const Status& status, const MeshForecast& forecast) {
+    return do_elections_survive(forecast) && why_jobs_need(status, status.name).empty();
+}
+
+// What follows the name of the mesh in the first line.
+std::string verdict_of(const Status& status, const MeshForecast& forecast) {
+    if (!forecast.without_leader.empty()) return ": no node leads " + label_without_leader(status) + " now";
+    if (!do_elections_survive(forecast)) return " may not survive the next failure";
+    if (const auto troubles = why_jobs_need(status, status.name); !troubles.empty())
+        return " would start no scheduled job without " + status.name + ", because " + protocol::joined(troubles);
+    std::vector<std::string> needed;
+    for (const protocol::HostDeath& death : forecast.deaths) {
+        if (!why_jobs_need(status, death.host).empty()) needed.push_back(death.host);
+    }
+    return " survives the failure of any " +
+           protocol::amount(forecast.survivable_failures, involves_workers(status) ? "voter" : "host") +
+           (needed.empty() ? "" : ", but its scheduled jobs need " + protocol::joined(needed));
+}
+
 std::string as_text(const Status& status, const MeshForecast& forecast, const protocol::Findings& faults,
                     const Screen& screen) {
-    const std::vector<std::string>& without_leader = forecast.without_leader;
-    const bool survives = without_leader.empty() && forecast.survivable_failures > 0;
-    const std::string sentence =
-        !without_leader.empty() ? ": no node leads " + label_without_leader(status) + " now"
-        : survives              ? " survives the failure of any " +
-                         protocol::amount(forecast.survivable_failures, involves_workers(status) ? "voter" : "host")
-                   : " may not survive the next failure";
+    const std::string verdict = node::printable(status.cluster + verdict_of(status, forecast));
     const std::string sets = shard_table(status, screen);
-    return screen.show(node::printable(status.cluster + sentence), survives ? Colour::good : Colour::bad) + "\n" +
+    return screen.show(verdict, passes(status, forecast) ? Colour::good : Colour::bad) + "\n" +
            finding_lines(faults, screen, /*all=*/false) + "\n" + (sets.empty() ? "" : sets + "\n") +
            forecast_table(status, forecast, screen);
 }
@@ -85,6 +105,7 @@ int run_forecast(const Source& source, const ForecastOptions& options) {
             if (is_meant_by(status, options.election, election)) meant.push_back(election);
         }
         status.elections = std::move(meant);
+        std::erase_if(status.jobs, [&](const auto& job) { return job.election != options.election; });
     }
     const auto forecast = forecast_of(status);
     if (!forecast) {
@@ -96,7 +117,7 @@ int run_forecast(const Source& source, const ForecastOptions& options) {
     } else {
         (void)print_shown(as_text(status, *forecast, faults, Screen::of_output()));
     }
-    return forecast->without_leader.empty() && forecast->survivable_failures > 0 ? exit_done : exit_no;
+    return passes(status, *forecast) ? exit_done : exit_no;
 }
 
 }  // namespace
@@ -113,8 +134,9 @@ void add_forecast(CLI::App& app, int& exit_status) {
     add_duration(*forecast, "--timeout", options->timeout, "Wait up to this long for the answer");
     forecast->add_flag("--json", options->json, "Print one JSON object");
     forecast->footer(
-        "Exit status: 0 if any one voter may fail, 1 if the next failure may end a leadership or an election has no "
-        "leader now, 3 if this host is a worker or does not know the election, 4 if no daemon answered.\n"
+        "Exit status: 0 if any one voter may fail, 1 if the next failure may end a leadership, if an election has no "
+        "leader now, or if scheduled jobs need this voter because another has a full disk or a wrong clock, 3 if this "
+        "host is a worker or does not know the election, 4 if no daemon answered.\n"
         "Example:\n"
         "  bellwether forecast || echo 'do not restart a host now'");
     forecast->callback([options, forecast, &exit_status] {

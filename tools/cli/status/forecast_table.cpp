@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "protocol/base/wording.hpp"
+#include "protocol/findings/job_forecast.hpp"
 #include "protocol/status/workers.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/text/table.hpp"
@@ -23,6 +24,13 @@ protocol::ElectionName election_of(const protocol::Succession& change) {
 // A shard that goes to a worker, whichever that will be.
 bool goes_to_workers(const protocol::Status& status, const protocol::Succession& change) {
     return change.next == protocol::any_worker && status.set_of(election_of(change)) != nullptr;
+}
+
+// A lock that no other host waits for needs no leader after its holder.
+bool loses_work(const protocol::Status& status, const protocol::HostDeath& death) {
+    return std::ranges::any_of(death.changes, [&](const protocol::Succession& change) {
+        return change.next.empty() && (!death.has_quorum || !status.find(election_of(change))->is_lock);
+    });
 }
 
 // "bravo leads default and jobs; no node leads backups; shares of orders: bravo has 6, charlie has 6"
@@ -59,8 +67,14 @@ Cell consequence(const protocol::Status& status, const protocol::HostDeath& deat
         std::erase(names, death.host);
         if (!names.empty()) add("shares of " + set + ": " + shares_text(names, {}, names_of_workers(status)));
     }
-    if (!led.contains("")) return text;
+    if (!loses_work(status, death)) return text;
     return {text + (death.has_quorum ? "" : ", as no majority is left"), Colour::bad};
+}
+
+Cell consequence_with_jobs(const protocol::Status& status, const protocol::HostDeath& death) {
+    if (!death.has_quorum || why_jobs_need(status, death.host).empty()) return consequence(status, death);
+    return {(death.changes.empty() ? "" : consequence(status, death).text + "; ") + "no scheduled job starts",
+            Colour::bad};
 }
 
 // "any of 20 workers", "workers take over 12 or 13 shards of orders"
@@ -125,7 +139,7 @@ std::string forecast_table(const protocol::Status& status, const protocol::MeshF
     for (const protocol::HostDeath& death : forecast.deaths) {
         const auto is_spread = [&](const protocol::Succession& change) { return goes_to_workers(status, change); };
         if (!workers.contains(death.host) || !std::ranges::all_of(death.changes, is_spread)) {
-            rows.push_back({death.host, consequence(status, death)});
+            rows.push_back({death.host, consequence_with_jobs(status, death)});
         } else if (!death.changes.empty()) {
             alike.push_back(&death);
         }

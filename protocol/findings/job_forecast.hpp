@@ -1,0 +1,17 @@
+// Whether scheduled jobs could still start if one voter were down. An election needs only votes. But a job also needs a
+// majority of voters that can write its record and agree on the time of day (19.3, 19.5).
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "protocol/status/status.hpp"
+
+namespace bellwether::protocol {
+
+// The troubles of other voters that make the scheduled jobs depend on this voter, such as "the disk of c is full".
+// There are none if the jobs can spare the voter. There are none either if the jobs lack their majority already,
+// because a repair must remain possible then.
+[[nodiscard]] std::vector<std::string> why_jobs_need(const Status& status, const std::string& voter);
+
+}  // namespace bellwether::protocol
