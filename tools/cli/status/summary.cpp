@@ -70,19 +70,24 @@ std::string leaders_of_elections(const Status& status, bool is_well) {
     constexpr std::size_t most_leaders_by_name = 3;
     std::map<std::string, std::vector<std::string>> led_by;
     std::vector<std::string> without;
+    std::vector<std::string> changing;
     for (const ElectionStatus& election : status.elections) {
         if (is_unwanted(status, election) || !election.set.empty()) continue;
         if (election.unheard_leader != protocol::nobody) continue;
         const std::string leader = status.name_of(election.leader);
-        (leader.empty() ? without : led_by[leader]).push_back('"' + election.name.str() + '"');
+        // A lock between two holders is not the trouble, whatever else is wrong with a mesh that has a majority.
+        const bool is_changing =
+            is_well || (election.may_await_grant() && !election.is_retried && status.quorum_linked);
+        (!leader.empty() ? led_by[leader]
+         : is_changing   ? changing
+                         : without)
+            .push_back('"' + election.name.str() + '"');
     }
     const auto named = [&](const std::vector<std::string>& elections) {
         return status.elections.size() == 1 ? "" : " " + protocol::joined(elections);
     };
-    if (!without.empty()) {
-        return is_well ? "the next leader of " + protocol::joined(without) + " is being chosen"
-                       : "no node leads" + named(without);
-    }
+    if (!without.empty()) return "no node leads" + named(without);
+    if (!changing.empty()) return "the next leader of " + protocol::joined(changing) + " is being chosen";
     if (led_by.size() > most_leaders_by_name) return "each election with a candidate has one leader";
     std::string text;
     for (const auto& [leader, elections] : led_by)

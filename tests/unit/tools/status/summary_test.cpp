@@ -112,6 +112,23 @@ TEST(ASummary, OfAMeshThatIsWellCallsAHandOverNoLack) {
     EXPECT_THAT(shown(status), HasSubstr("the mesh \"demo\" is well: the next leader of \"default\" is being chosen"));
 }
 
+TEST(ASummary, DoesNotBlameALockBetweenTwoHoldersForOtherTrouble) {
+    Status status = seen_mesh();
+    status.peers[1].draining = true;
+    status.elections.push_back({.name = *protocol::ElectionName::parse("till"),
+                                .candidate = protocol::Candidacy::session,
+                                .candidates = {{2}},
+                                .without_leader_for = 5ms});
+    EXPECT_THAT(shown(status), HasSubstr("is degraded: the next leader of \"till\" is being chosen"));
+    status.elections[0].leader = protocol::nobody;
+    EXPECT_THAT(shown(status), HasSubstr(": no node leads \"default\", "));
+    status.elections[1].without_leader_for = 5s;
+    EXPECT_THAT(shown(status), HasSubstr(": no node leads \"default\" and \"till\", "));
+    status.elections[1].without_leader_for = 5ms;
+    status.quorum_linked = false;
+    EXPECT_THAT(shown(status), HasSubstr(": no node leads \"default\" and \"till\", "));
+}
+
 TEST(ASummary, SaysWhyAnElectionHasNoLeader) {
     Status status = seen_mesh();
     status.elections[0] = {};
