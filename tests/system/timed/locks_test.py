@@ -129,6 +129,10 @@ class OtherWaits(harness.TestCase):
             self.assertRegex(said, f"^bellwether: this host grants no lock, .*{cause}.*; waiting\n{GIVES_UP}\n$")
         a.run(*lock("deploy"), "true")
 
+    def test_a_name_after_lock_is_sent_to_election(self):
+        said = harness.run("bellwether", "run", "--lock", "migrate", "--", "true", status=125).err
+        self.assertIn("the name of the lock belongs to --election", said)
+
     def test_a_person_at_a_terminal_learns_the_holder_at_once(self):
         a, = self.mesh("a", PATIENT)
         a.spawn(*lock("deploy"), *HOLD).until_says("begun")

@@ -171,6 +171,11 @@ void add_run_options(CLI::App& run, RunOptions& options) {
 }
 
 void require_consistent(const RunOptions& options) {
+    if (options.lock && options.misplaced.size() == 1 && !options.command.empty()) {  // As with flock.
+        throw Failure{exit_bad_call,
+                      "--lock takes no name: the name of the lock belongs to --election, as in bellwether run "
+                      "--election NAME --lock -- COMMAND..."};
+    }
     if (options.command.empty() || !options.misplaced.empty()) {
         throw Failure{exit_bad_call, "the command comes after --: bellwether run --election NAME -- COMMAND..."};
     }
