@@ -120,7 +120,8 @@ void Loop::turn() {
     if (pause > Duration{}) {
         const bool risks_lease = 3 * pause > setup_.params.lease;
         if (risks_lease) ++long_pauses_;
-        spdlog::log(risks_lease ? spdlog::level::warn : spdlog::level::debug,
+        // After half a second, the other nodes may warn of a lost connection, and only this line shows the cause.
+        spdlog::log(risks_lease || pause >= 500ms ? spdlog::level::warn : spdlog::level::debug,
                     "paused for {} ms: this daemon did not run, or its host was suspended", pause / 1ms);
         parts_.station.see_pause(now_, pause);
     }

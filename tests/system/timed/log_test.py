@@ -63,15 +63,15 @@ class DefaultLog(harness.TestCase):
         b.start()
         until_logs(b, sentence, "listening for the other nodes", sentence)
 
-    def test_a_stall_is_a_warning_only_if_it_matters_to_the_lease(self):
+    def test_a_stall_is_a_warning_only_if_other_nodes_may_notice_it(self):
         a, = self.mesh("a", lease=6)
-        for seconds in 0.5, 3:
+        for seconds in 0.3, 1:
             a.pause()
             time.sleep(seconds)
             a.resume()
             a.until_answers()
         until_logs(a, "warn paused for")
-        self.assertGreater(min(map(int, re.findall(r"paused for (\d+) ms", a.log()))), 2000)
+        self.assertGreaterEqual(min(map(int, re.findall(r"paused for (\d+) ms", a.log()))), 500)
         self.assertGreaterEqual(a.status()["counters"]["loop_pauses"], 2)
 
     def test_a_partition_shows_before_a_long_lease_has_ended(self):
