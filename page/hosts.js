@@ -14,6 +14,14 @@ function hosts(all) {
     html('thead', {}, html('tr', {}, ...heads)), html('tbody', {}, ...rows)));
 }
 
+// A lock that no other host waits for needs no leader after its holder.
+function losesWork(successions, { elections }) {
+  const isUnwanted = ({ lock, leader, candidates, ready_workers: workers }) =>
+    lock && !workers && candidates.every((name) => name === leader);
+  const unwanted = new Set(elections.filter(isUnwanted).map(({ name }) => name));
+  return successions.some(({ election, next }) => next === null && !unwanted.has(election));
+}
+
 // What the answer of /mesh says of each.
 function hostsOf({ status, forecast, unix_ms: now }, shards) {
   const isHeard = ({ heard_ago_ms: ago, silent }) => ago !== null && ago < status.lease_ms && !silent;
@@ -45,7 +53,7 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
       hears: !isHeard(host) ? '' : isAlone ? 'no other voter' :
         missed.length === 0 ? 'all others' : `all but ${joined(missed, Infinity)}`,
       failure: !hasForecast ? '' : failureOf(successions, status, shards),
-      isRisk: successions.some(({ next }) => next === null),
+      isRisk: losesWork(successions, status),
     };
   });
 }
@@ -75,7 +83,7 @@ function workersOf({ status, forecast }, shards) {
     state: [limit === 0 ? 'not served here' : `${count} of at most ${limit}${trouble}`, ...work].join('; '),
     hears: missing.join('; ') || (count === 0 ? '' : 'the voters that serve them'),
     failure: failureOf(successions, status, shards),
-    isRisk: successions.some(({ next }) => next === null),
+    isRisk: losesWork(successions, status),
   }];
 }
 

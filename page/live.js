@@ -104,7 +104,15 @@ function leadersOf(singles, sets, without, elections, paused) {
 // When the leader before was there for the last time.
 const endOf = ({ unix_ms: at, gap_us: gap, leader }) => at * millisecond - (leader ? gap ?? 0 : 0);
 
+// /mesh has only the newest changes of all elections together, so a busy lock can push out those of other work. If the
+// list is full, the page knows no leader from before its oldest entry.
+const mostChanges = 100;
+const knownSince = (all) => (all.length < mostChanges ? 0 : all.at(-1).unix_ms * millisecond);
+const noteOfOlder = (since, name) => (since === 0 ? '' :
+  `This page knows no change before ${moment(since)}. \`bellwether history --election ${name}\` has more.`);
+
 function electionOf(election, allChanges, now) {
+  const since = knownSince(allChanges);
   const newestFirst = allChanges.filter((change) => change.election === election.name);
   const led = [];
   const gaps = [];
@@ -119,9 +127,11 @@ function electionOf(election, allChanges, now) {
     until = endOf(change);
   }
   const first = newestFirst.length > 0 ? newestFirst.at(-1).previous : election.leader;
-  if (first) led.push({ node: first, from: 0, until, token: newestFirst.length > 0 ? undefined : election.token });
+  const token = newestFirst.length > 0 ? undefined : election.token;
+  if (first && since < until) led.push({ node: first, from: since, until, token });
   return {
     name: election.name,
+    text: noteOfOlder(since, election.name),
     led,
     gaps,
     changes: newestFirst.filter(({ leader }) => leader).reverse().map(changeOf),

@@ -61,7 +61,8 @@ function show(drawing) {
     const subject = election.isSet || election.owners ? 'Shards' : 'Leaders';
     parts.push(html('section', {}, html('h2', {}, `${subject} of ${quoted(election.name)} over time`),
       ...(choices.length > 0 ? [html('div', { class: 'choices' }, ...choices)] : []),
-      ...(election.text ? [html('p', {}, election.text)] : []), overview, legend(drawing, election, view),
+      ...(election.text ? [html('p', {}, ...withCommands(election.text))] : []), overview,
+      legend(drawing, election, view),
       ...(election.owners ? ownerRows(drawing, election, view) : []), ...changes(drawing, election)));
   }
   parts.push(html('footer', {}, drawing.note));

@@ -119,6 +119,7 @@ function timelineOfSet(set, allEvents, now, nodes) {
       view: { from: end - margin, until: at + margin, zero: end, told: [] },
     });
   }
-  holdSince(0);
-  return { name: set.name, led, gaps, changes, marks, isSet: true };
+  const since = knownSince(allEvents);
+  holdSince(since);
+  return { name: set.name, text: noteOfOlder(since, set.name), led, gaps, changes, marks, isSet: true };
 }

@@ -187,6 +187,32 @@ class Live(_Page):
         bravo.start()
         self.browser.wait_for("document.querySelector('.findings strong')?.innerText === 'bravo reaches no majority'")
 
+    def test_a_busy_lock_that_pushes_a_failover_out_leaves_no_false_leader(self):
+        a, b, c = mesh = self.mesh(http=True, lease=3)
+        bars = "[...document.querySelectorAll('rect.leads')].map((bar) => Number(bar.getAttribute('x')))"
+        note = "document.body.innerText.includes('bellwether history --election default has more')"
+        a.kill()
+        mesh.until_leads(b)
+        self.browser.open(f"http://127.0.0.1:{c.http_port}/")
+        self.browser.wait_for("document.querySelector('.close h3')?.innerText.startsWith('b took over from a')")
+        self.assertFalse(self.browser.run(note))
+        for turn in range(110):
+            (b, c)[turn % 2].cli("run", "--election", "stock", "--lock", "--", "true")
+        self.browser.wait_for(note)
+        begin, = self.browser.run(bars)
+        self.assertGreater(begin, 0)
+        self.assertIn("b took over from a", c.cli("history", "--election", "default").text)
+
+    def test_a_held_lock_without_a_waiter_is_no_risk_but_a_service_is(self):
+        a, b, c = self.mesh(http=True)
+        self.browser.open(f"http://127.0.0.1:{a.http_port}/")
+        for host, name, options in (b, "stock", ["--lock"]), (c, "mail", ["--restart"]):
+            host.spawn("bellwether", "run", "--election", name, *options, "--", "sleep", 600)
+            words = json.dumps(f'no node would lead "{name}"')
+            self.browser.wait_for(f"document.querySelector('.hosts')?.innerText.includes({words})")
+        self.assertEqual(self.browser.run("[...document.querySelectorAll('.hosts .bad')].map((each) => each.innerText)"),
+                         ['no node would lead "mail"'])
+
     def test_workers_have_one_lane_and_a_list_in_which_obstacles_come_first(self):
         mesh = self.mesh("alpha", http=True, workers=8, judged=False)
         for name in ("web-1", "web-2"):
