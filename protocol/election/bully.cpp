@@ -1,6 +1,9 @@
 // The bully election, as a candidate sees it: when this node campaigns (`consider_campaign`, `turn`), how it asks for
 // votes (`campaign`), and how it wins or gives up (`drive_campaign`). voter.cpp has the side of the voters.
-// Numbers such as 7.4 are rules of docs/internals/rules.md, "Campaigns".
+//
+// The rank of a node is (priority, id), and the larger rank is better. A voter is bound while it supports one candidate
+// or leader, and free otherwise. A worker is a host that may lead, but has no vote and no disk. Numbers in brackets are
+// rules of docs/internals/protocol.md and rules.md.
 #include <algorithm>
 #include <utility>
 
@@ -13,13 +16,17 @@ namespace bellwether::protocol {
 
 namespace {
 
-// 21.18. The timeout of a node begins when its own vote is on disk, which leaves the other disks as much time.
+// How long a candidate waits for the other votes. A voter starts this wait only when its own vote is on disk, so the
+// others have had as long to write theirs. A worker writes nothing and lacks that head start, so it waits
+// longer (21.18).
 Duration time_for_votes(const Host& host, const Backoff& backoff) {
     const Duration timeout = host.with_round_trip(backoff.timeout());
     return host.is_worker() ? std::max(timeout, host.params().time_to_relay()) : timeout;
 }
 
-// 7.18. The voters are bound to it meanwhile, so a node that has not rehearsed does not wait for a long lease.
+// How long a candidate waits for its own disk. Voters that have granted it their vote can elect no other node
+// meanwhile, so a first attempt gives up after a few seconds, even if the lease is longer. After a failure, a rehearsal
+// (pre-vote) has tested the disk, so the next attempt gets the whole lease (7.18).
 Duration time_for_own_vote(const Params& params, const Backoff& backoff) {
     return backoff.failures() == 0 ? params.brief(params.lease) : params.lease;
 }
@@ -31,14 +38,15 @@ bool Election::shows_free(NodeId voter) const {
     return others_.shows_free(host_, voter);
 }
 
-// A node campaigns when it may lead (7.2), a majority supports no leader (7.3), and each better-ranked node has had its
-// turn (7.4). The textbook's bully sends ELECTION to the better nodes and waits for an answer. Here their heartbeats
-// have already told which of them could lead, so the node only waits.
+// A node campaigns when it may lead, a majority supports no leader, and each better-ranked node has had its turn. The
+// textbook's bully sends ELECTION to the better nodes and waits for an answer. Here their heartbeats have already told
+// which of them could lead, so the node only waits (7.2 to 7.4).
 void Election::consider_campaign() {
     if (campaign_if_nominated()) return;
 
     const bool may = may_campaign();
-    // The heartbeats serve as a pre-vote, so a node that is cut off cannot drive the term up.
+    // The heartbeats tell which voters are free, and so serve as a pre-vote. Without this test, a node that is cut off
+    // would campaign again and again, and drive the term up (7.3).
     const bool is_quorum_free = host_.quorum.reached([&](NodeId voter) { return shows_free(voter); });
     if (!may || !voter_.is_free() || !is_quorum_free || awaits_better_host()) {
         may_since_.reset();
@@ -50,7 +58,8 @@ void Election::consider_campaign() {
     if (host_.now >= own_turn && is_sure_to_win()) campaign_in_turn();
 }
 
-// In a hand-over, the successor that the leader has chosen (its heir) campaigns at once, whatever its rank (11.5).
+// In a hand-over, the leader steps down and names its successor, the heir. The heir campaigns at once, whatever its
+// rank, because the work has no leader until the heir wins. Returns whether this node has begun such a campaign (11.5).
 bool Election::campaign_if_nominated() {
     const auto nomination = successor_.take_nomination();
     if (!nomination) return false;
@@ -59,6 +68,8 @@ bool Election::campaign_if_nominated() {
         campaign(/*as_heir=*/true, nomination->reason, nomination->hold);
         return true;
     }
+    // A leader of release 0.1.0 keeps its voters bound for the heir. Unless the heir declines, no other node can be
+    // elected until that leader's lease ends (18.1).
     if (nomination->passed_on != Term{}) {
         host_.send(nomination->leader, declined(host_.self, name_, nomination->passed_on));
     }
@@ -76,9 +87,12 @@ void Election::campaign_in_turn() {
     campaign(/*as_heir=*/false, reason, {});
 }
 
-// The bully rule (7.4): a node waits one campaign timeout for each better-ranked node, so that the best one campaigns
-// first. A chosen successor goes before all. Nodes that lead only as a last resort do not hear that another one is
-// eligible, so each has its own moment (11.16).
+// When this node may campaign, by the bully rule. A node waits one campaign timeout for each better-ranked node that
+// could lead, so the best one campaigns first and the votes do not split. An heir goes before all (7.4, 11.7).
+//
+// A node that has stepped down or fails its health check leads only as a last resort, after an extra wait. Such nodes
+// all show themselves as not eligible, so they cannot tell which of them will campaign. Each therefore waits one
+// timeout for every better-ranked voter of the configuration (11.16).
 Time Election::turn() const {
     const std::size_t better = is_last_resort() ? host_.setup.better_voters() : others_.better_ranked(host_, rank());
     const Duration patience = is_last_resort() ? patience_of_last_resort(host_.params()) : Duration{};
@@ -86,8 +100,9 @@ Time Election::turn() const {
     return std::max(heir_wait_until_, *may_since_ + patience + turns * host_.campaign_timeout());
 }
 
-// Normally true at once. After a failed campaign, the node first sends probes and waits for their answers, so that it
-// does not bind the voters in vain again (7.12).
+// Whether this node may ask for real votes now. Normally true at once. After a failure, the node first holds a
+// rehearsal: it asks the voters whether they would vote for it, and tests its disk. Otherwise a node that cannot win
+// would bind the voters again and again, and keep them from electing another node (7.12).
 bool Election::is_sure_to_win() {
     if (backoff_.failures() == 0 && !host_.cannot_win()) {
         return true;
@@ -109,7 +124,7 @@ bool Election::is_sure_to_win() {
 
 Term Election::next_term() const { return {std::max({highest_term_, voter_.term(), host_.floor}).value + 1}; }
 
-// Without its number and the moment at which it is sent.
+// Builds a vote request. The caller fills in the number of the request and the time at which it is sent.
 VoteRequest Election::vote_request(Term term) const {
     return {.sender = host_.self.node,
             .incarnation = host_.self.incarnation,
@@ -119,6 +134,8 @@ VoteRequest Election::vote_request(Term term) const {
             .shards = own_count()};
 }
 
+// Makes this node a candidate for the next term. The requests leave while the node's own vote is still being written,
+// so that all disks write at the same time (7.5).
 void Election::campaign(bool as_heir, Reason reason, Duration hold) {
     const Term term = next_term();
     ++campaigns_;
@@ -152,7 +169,7 @@ void Election::on_reply(const VoteReply& reply) {
     }
     auto* candidate = std::get_if<Candidate>(&role_);
     if (candidate == nullptr || reply.request != candidate->request || reply.term != candidate->term) {
-        return;  // It answers an earlier campaign.
+        return;  // The reply is for an earlier campaign, and must not count as a vote in this one (1.8).
     }
     others_.note_vote(reply.sender);
     candidate->count(context(), reply);
@@ -160,17 +177,21 @@ void Election::on_reply(const VoteReply& reply) {
 
 void Election::drive_campaign(Candidate& candidate) {
     candidate.count_own_vote(context(), time_for_votes(host_, backoff_));
+    // Where local processes lead, a campaign is manned while this host has a process that could take the leadership.
+    // Without one, a win would keep the other hosts out and get no work done (7.8).
     const bool is_manned = !takes_sessions() || (sessions_.front() != nullptr && !rival_count());
     CampaignEnd end = candidate.end(host_, is_manned && own_count() == candidate.shards);
     if (end == CampaignEnd::won && !host_.shard_counts.may_support(name_, candidate.shards, host_.now)) {
-        end = CampaignEnd::unmanned;  // 20.4: its own vote has gone to another count meanwhile.
+        // The work is split into shards, and during the campaign this node has supported a split into another number of
+        // shards. If its own vote counted for this split as well, both splits could run at once (20.4).
+        end = CampaignEnd::unmanned;
     }
     switch (end) {
         case CampaignEnd::none: return;
         case CampaignEnd::won: return win(candidate);
         case CampaignEnd::copied: decide({.rule = Rule::campaign_of_copy, .term = candidate.term}); break;
         case CampaignEnd::unmanned: decide({.rule = Rule::campaign_unmanned, .term = candidate.term}); break;
-        case CampaignEnd::leaves: break;  // The log has said so.
+        case CampaignEnd::leaves: break;  // The daemon has logged its shutdown, so no further line is needed.
         case CampaignEnd::refused:
             decide({.rule = Rule::campaign_refused,
                     .term = candidate.term,
@@ -190,7 +211,8 @@ void Election::drive_campaign(Candidate& candidate) {
         }
     }
     let_go(candidate.reason);
-    // Also if the last process has left: one that dies again and again would keep the voters busy.
+    // A campaign counts as failed even if it ended because the last local process left. Otherwise a process that dies
+    // again and again would keep the voters busy. Only a node whose disk turned out to be a copy is excused (6.2, 7.8).
     if (end != CampaignEnd::copied) {
         backoff_.fail(context());
     }
@@ -214,15 +236,17 @@ void Election::win(Candidate& candidate) {
     Leader leader{.term = candidate.term, .lease = candidate.lease, .won_at = host_.now, .reason = candidate.reason};
     leader_view_.note_claim(leader.token());
     role_ = std::move(leader);
-    if (departure_) {  // This node has let go for an heir, and leads again itself.
+    // This node had stepped down for an heir, but has won again itself. So its wait for the heir ends.
+    if (departure_) {
         const KnownLeader own = known_leader();
         end_departure(own.node, own.worker, own.life);
     }
     forget_kill();
 }
 
-// A candidate gives way to a leader or to a better-ranked candidate, and does not count that as a failure (7.7). A
-// leader gives way only to the leader of a higher term.
+// Reacts to another node that campaigns or leads in `term`. A candidate gives way to a leader or a better-ranked
+// candidate of at least its own term, so that the votes do not split. That counts as no failure. A leader gives way
+// only to the leader of a higher term, so a mere campaign cannot unseat it (7.7, 10.3).
 void Election::yield_to(NodeId node, Stands stands, Term term, Priority priority) {
     if (auto* leader = std::get_if<Leader>(&role_)) {
         if (stands == Stands::leading && term > leader->term) {

@@ -1,3 +1,9 @@
+// How a voter grants its vote, and which node it supports. A voter is bound to at most one node at a time, and is free
+// otherwise. Each heartbeat that it hears from that node renews its promise to vote for no other node for one lease.
+// The lease of a leader rests on the promises of a majority.
+//
+// A claim is a heartbeat whose sender says that it leads. Numbers in brackets are rules of docs/internals/protocol.md
+// and rules.md.
 #include "protocol/election/voter.hpp"
 
 #include <algorithm>
@@ -9,7 +15,8 @@ namespace bellwether::protocol {
 
 namespace {
 
-// The newer one of the newest heartbeat and this request shows whether the candidate still stands.
+// Whether the candidate has given up the campaign since it sent this request. Heartbeats travel apart from requests, so
+// a newer heartbeat may arrive first. A grant would then bind the voter to a campaign that is over (8.1).
 bool has_withdrawn(const Host& host, const Others& others, const VoteRequest& request) {
     const auto is_over = [&](const ElectionView* view) {
         return view == nullptr || view->stands == Stands::none || view->term != request.term;
@@ -31,8 +38,9 @@ void Voter::restore(const ElectionRecord& record) {
     last_life_voted_ = record.vote.node == nobody ? Term{} : record.term;
 }
 
-// The one case in which a bound voter may grant: a leader of 0.1.0 has stopped acting and names that node as its
-// successor, but does not let go (passed_on_lease.hpp).
+// Whether this voter may vote for `node`. Normally the voter must be free. The one exception is a leader of release
+// 0.1.0: it stops acting and names `node` as its successor, but does not free its voters. Without the exception, the
+// successor would have to wait for the end of that lease (passed_on_lease.hpp, 18.1).
 bool Voter::is_free_for(NodeId node, const Others& others) const {
     if (is_free()) {
         return true;
@@ -54,7 +62,9 @@ void Voter::check_promise(const Context& context) {
     }
 }
 
-// 3.3: a heartbeat, newer than the message that bound, in which its sender stands for nothing.
+// The node to which this voter is bound lets go (steps down) with a heartbeat that shows it as neither candidate nor
+// leader. That heartbeat must be newer than the message that bound the voter. Otherwise a delayed heartbeat from before
+// the campaign would free a voter on which the node still counts (3.3).
 void Voter::hear_letting_go(const Context& context, const Heartbeat& news, const ElectionView& view) {
     const Instance sender{news.sender, news.incarnation};
     if (binding_ && binding_->to == sender && news.sent > binding_->message && view.stands == Stands::none) {
@@ -68,16 +78,19 @@ void Voter::hear_claim(const Context& context, const Heartbeat& news, const Elec
     if (!is_free() || !host.is_voter) {
         return;
     }
-    // 5.3: after a start this voter may have forgotten a promise. Then it binds only to a claim that no forgotten vote
-    // contradicts, and to none where its votes are forgotten, too.
+    // Just before its restart, this voter may have voted for a candidate that is about to win. If it also supported a
+    // leader of a lower term, both could have a majority. So in quarantine, the wait after a start, it ignores leaders
+    // below the term on its disk. If it has lost that disk, it does not know the term, and supports no leader (5.3).
     if (host.recovery.is_new() || (host.recovery.in_quarantine() && view.term < last_life_voted_)) {
         return;
     }
     if (!host.shard_counts.may_support(context.election, view.remarks.shards, host.now)) {
-        return;  // 20.4
+        // This voter supports a split of the same work into another number of shards, and the two splits must not both
+        // run (20.4).
+        return;
     }
     if (holds_for(host.pause_of(context.election), view.remarks.shards)) {
-        return;  // 24.2
+        return;  // An operator has paused this work. A leader may keep its support, but gains none (24.2).
     }
     context.decide({.rule = Rule::bind_to_claim, .peer = news.sender, .term = view.term});
     binding_ =
@@ -99,8 +112,9 @@ std::uint64_t Voter::vote_for_self(Host& host, Term term, Sent since) {
     return write_;
 }
 
-// 4.6. The term is won already, so this vote decides nothing. But if the voters that did decide lose their disks, this
-// one still knows the term.
+// Stores a vote for a leader whose election this voter has missed. The term is won already, so this vote decides
+// nothing. But if the voters that did decide lose their disks, this voter still knows the term, and no later leader
+// uses the term again (4.6).
 void Voter::catch_up(Host& host, const Others& others) {
     for (const auto& [id, node] : others.all()) {
         if (node.view.stands == Stands::leading) catch_up_with(host, {id, node.incarnation}, node.view.term);
@@ -116,8 +130,9 @@ void Voter::catch_up_with(Host& host, Instance leader, Term term) {
     }
 }
 
-// The vote: the table of rule 8.1 in docs/internals/protocol.md, in its order. No voter vetoes a worse-ranked
-// candidate: a node that hears all others and reaches none must not be able to block the mesh.
+// Decides a vote request. The first condition that fails gives the verdict. No voter refuses a candidate for its low
+// rank: with such a veto, a high-ranked node that hears all others and reaches none could block every
+// election (8.1, 8.2).
 Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& request) const {
     const Instance candidate{request.sender, request.incarnation};
     const Peer* peer = host.peer_of(candidate);
@@ -129,28 +144,39 @@ Verdict Voter::judge(const Host& host, const Others& others, const VoteRequest& 
         return Verdict::membership;
     }
     if (host.recovery.in_quarantine()) {
-        return Verdict::quarantine;  // This voter may have forgotten a promise.
+        // This voter has just started, and may have forgotten a promise that still runs (5.2).
+        return Verdict::quarantine;
     }
     if (host.recovery.is_new()) {
-        return Verdict::new_state;  // It may have forgotten a vote.
+        return Verdict::new_state;  // This voter's disk is new or a copy, so it may have voted in this term (6.2).
     }
     if (!is_newest || host.now >= host.promised_until(candidate)) {
-        return Verdict::not_standing;  // An earlier life is heard no more, though the promise to it may run.
+        // This voter knows another incarnation of the candidate, or has not heard the candidate for a lease. A vote
+        // would bind this voter to a candidate that may be gone (8.1).
+        return Verdict::not_standing;
     }
     if (!host.shard_counts.may_grant(request.election, request.shards, host.now)) {
-        return Verdict::bound;  // To another count of shards.
+        // This voter supports or campaigns for a split of the same work into another number of shards, and the two
+        // splits must not both run (20.4, 20.5).
+        return Verdict::bound;
     }
     if (holds_for(host.pause_of(request.election), request.shards)) {
-        return Verdict::bound;  // 24.2. Older candidates know no other word for it.
+        // An operator has paused this work, so no node may win. The verdict is `bound` because candidates of older
+        // releases know no verdict for a pause (24.2).
+        return Verdict::bound;
     }
     if (request.probe) {
-        return Verdict::granted;  // As if this voter were free. The term of a probe teaches nothing.
+        // A probe (pre-vote) only asks whether this voter could vote, so its term and the voter's binding do not
+        // matter. A successor probes while the voters are still bound to the old leader (8.4).
+        return Verdict::granted;
     }
     if (has_withdrawn(host, others, request)) {
         return Verdict::not_standing;
     }
     if (host.means_workers(candidate.node) && request.term <= host.floor) {
-        return Verdict::stale_term;  // 21.6: a worker has no disk that keeps it above the terms of earlier lists.
+        // A worker is a candidate without a disk, so it cannot remember which terms were used under earlier lists of
+        // voters. The voter enforces that least term, the floor, for the worker (21.6).
+        return Verdict::stale_term;
     }
     if (request.term < term_) {
         return Verdict::stale_term;
@@ -180,20 +206,24 @@ void Voter::answer(const Context& context, const VoteRequest& request, Route rou
                     .other = binding_ ? binding_->to.node : nobody,
                     .worker = host.worker_name(candidate)});
     if (verdict == Verdict::granted && request.probe && !is_on_disk(host)) {
-        // 8.4: a voter whose disk hangs cannot vote. Of each candidate only the newest probe is answered.
+        // A voter whose disk hangs cannot vote, so it answers a probe only when its last vote is on disk. It keeps only
+        // the newest probe of each candidate, or the probes would pile up meanwhile (8.4).
         std::erase_if(waiting_,
                       [&](const Question& q) { return q.request.probe && q.request.sender == request.sender; });
         waiting_.push_back({request, route, write_});
         return;
     }
     if (verdict != Verdict::granted || request.probe) {
+        // The request of a successor may arrive before the news that the old leader has let go. The voter keeps the
+        // request, and judges it again when that news comes (11.6).
         if (verdict == Verdict::bound && !request.probe) {
             early_ = Question{.request = request, .route = route};
         }
         reply(context, request, verdict, route);
         return;
     }
-    // 4.3: bound in memory at once. The reply waits for the disk, and is sent only if this voter is still bound so.
+    // The voter binds itself in memory at once, so that it grants no second candidate during the write. The reply waits
+    // for the disk, because a crash must not make the voter forget a vote that it has sent (4.3).
     host.promise_with_grant(candidate, context.election);
     if (term_ != request.term || vote_ != candidate) {
         term_ = request.term;
@@ -222,6 +252,8 @@ void Voter::on_stored(const Context& context) {
         }
         const VoteRequest& request = granted.request;
         const Instance candidate{request.sender, request.incarnation};
+        // During the write, the promise may have run out and the voter may have turned to another node. The grant would
+        // then give the candidate support that no longer exists (4.3).
         const bool is_so_bound = request.probe || (binding_ && binding_->to == candidate && term_ == request.term);
         if (host.votes() && is_so_bound) {
             reply(context, request, Verdict::granted, granted.route);
