@@ -16,6 +16,8 @@ void Backoff::fail(const Context& context) {
         constexpr unsigned most_doublings = 2;
         const unsigned doublings = std::min(failures_ - failures_before_cooldown, most_doublings);
         const Host& host = context.host;
+        // Each rank waits for a different time. Otherwise two nodes that do not hear each other would campaign at the
+        // same moment again, and split the votes each time (7.10).
         const Duration wait = host.params().brief(host.params().lease) * (1U << doublings) +
                               host.setup.better_voters() * host.campaign_timeout();
         context.decide({.rule = Rule::cool_down, .span = wait, .have = failures_});
@@ -28,7 +30,8 @@ void Backoff::forgive(const Context& context) {
         context.decide({.rule = Rule::cool_down_over});
     }
     until_ = long_ago;
-    failures_ = std::min(failures_, 1U);  // It still asks first.
+    // One failure stays on record, so the node still holds a pre-vote before its next campaign (7.10, 7.12).
+    failures_ = std::min(failures_, 1U);
 }
 
 }  // namespace bellwether::protocol

@@ -1,5 +1,5 @@
-// How long a candidate waits for votes, and how long a node pauses after it has failed again and again.
-// docs/internals/rules.md 7.10, 7.11 and 7.18.
+// How long a candidate waits for votes, and the cool-down: a time in which a node that has failed again and again does
+// not campaign, so that other nodes can win. docs/internals/rules.md has the rules (7.10, 7.11, 7.18).
 #pragma once
 
 #include <cstddef>
@@ -17,13 +17,17 @@ public:
     [[nodiscard]] unsigned failures() const { return failures_; }
 
     void reset_timeout(const Params& params) { timeout_ = params.campaign_timeout; }
-    // Missing answers, the own write included, ask for patience; refusals do not.
+    // Doubles the wait for votes, up to one lease, if a voter or this node's disk has not answered in time. Refusals
+    // leave the wait as it is, because more time would not change them (7.18).
     void lengthen_timeout(const Params& params, bool is_answer_missing);
 
-    // An earlier life campaigned last. It may have failed, so this one asks first (7.15).
+    // The node has found a vote for itself on its disk at the start. That campaign may have failed, so it counts as a
+    // failure, and the node holds a pre-vote first. Otherwise a daemon in a crash loop would keep the voters
+    // busy (7.15).
     void recall_campaign() { failures_ = 1; }
     void fail(const Context& context);
-    // A claim ends the cool-down, and leaves at most one failure.
+    // Called when another node is heard to lead. Ends the cool-down, and lowers the count of failures to at most
+    // one (7.10).
     void forgive(const Context& context);
     void clear_failures() { failures_ = 0; }
 

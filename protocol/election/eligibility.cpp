@@ -1,4 +1,7 @@
-// Whether this node may lead, and with which rank. docs/internals/rules.md 7.2, 7.14, 11.11 and 11.16.
+// Whether this node may lead, and with which rank. docs/internals/rules.md has the rules that the numbers cite.
+//
+// A session is a local process that wants to lead. A drained host is one that an operator has told to lead nothing.
+// Work may be split into a set of shards, each with its own election; the count is the size of that set.
 #include <algorithm>
 
 #include "protocol/election/election.hpp"
@@ -8,23 +11,25 @@ namespace bellwether::protocol {
 
 namespace {
 
-// 19.17. A drain waits for a scheduled job, so it must not keep a lock from that job. The daemon cannot tell which
-// command asks for a lock, so each one is taken for a part of the job.
+// Whether the first session asks for a lock that a scheduled job on this host may need. A drain waits for that job to
+// end, so it must not keep a lock from the job, or both would wait for each other. The daemon cannot tell which command
+// asks for a lock, so it takes each lock for a part of the job (19.17).
 bool may_be_lock_of_job(const Host& host, const Sessions& sessions) {
     return host.finishes_job && sessions.is_lock_in_front();
 }
 
 }  // namespace
 
-// By the file of this node.
+// The priority of `node` in this election, by this node's configuration file. The file of `node` itself may differ.
 Priority Election::configured_priority(NodeId node) const {
     if (const auto named = settings_.priorities.find(node); named != settings_.priorities.end()) return named->second;
     const Member* member = host_.setup.find(node);
     return member == nullptr ? Priority{} : member->priority;
 }
 
-// A session may ask for a lower priority than its node has. To change the voters is no work for users, so a witness may
-// lead that election, and so may a drained node.
+// The rank is (priority, id). A session may ask for a lower priority than its node has, but not for a higher one. The
+// election that changes the list of voters runs no work for users, so even a witness (a node of priority 0) gets a
+// priority there (14.7, 17.2).
 Rank Election::rank() const {
     if (name_ == voters_election()) {
         return {std::max(host_.setup.own().priority, Priority{1}), host_.self.node};
@@ -34,7 +39,7 @@ Rank Election::rank() const {
     return {first == nullptr ? own : std::min(own, first->priority), host_.self.node};
 }
 
-// That of the host, or of the process that would lead, if that is worse.
+// The result of the host's health check, or of the check of the session that would lead if that result is worse.
 const Condition& Election::condition() const {
     const Session* first = takes_sessions() ? sessions_.front() : nullptr;
     if (first == nullptr) first = sessions_.first_waiting();
@@ -48,20 +53,22 @@ bool Election::is_drained() const {
 
 bool Election::leaves_voters() const { return host_.is_to_go && !may_be_lock_of_job(host_, sessions_); }
 
-// 20.2, for the process that would lead.
+// Another count of shards with which the same work was led within the last lease, if there is one. Two counts split the
+// work differently, so the first session must not lead beside the other count (20.2).
 std::optional<ShardCounts::Rival> Election::rival_count() const {
     const Session* first = sessions_.front();
     if (first == nullptr) return std::nullopt;
     return host_.shard_counts.rival_of(name_, first->shards, host_.now);
 }
 
-// Of the process that would lead.
+// The count of shards of the session that would lead; 0 if there is no session, or its work is not split.
 std::uint16_t Election::own_count() const {
     return sessions_.front() == nullptr ? std::uint16_t{} : sessions_.front()->shards;
 }
 
-// As a last resort, neither a step-down nor a failed check is an obstacle. But a service can move on later, and a
-// scheduled job cannot: it never starts on an unfit host.
+// Whether this node may lead, and else the first obstacle. `as_last_resort` asks whether it may lead if no other node
+// does. Then neither a step-down nor a failed health check is an obstacle, because a service can move to a better host
+// later. A scheduled job cannot move, so it never starts on a host whose check fails (7.2, 11.16).
 Eligibility Election::eligibility(bool as_last_resort) const {
     if (!host_.may_lead()) return {Eligible::no, Obstacle::observer};
     if (host_.is_worker() && !takes_sessions()) return {Eligible::no, Obstacle::observer};
@@ -89,18 +96,19 @@ Eligibility Election::eligibility(bool as_last_resort) const {
         const bool is_soon = backoff_.cools_down_until() - host_.now <= host_.params().campaign_timeout;
         return {is_soon ? Eligible::soon : Eligible::no, Obstacle::cool_down};
     }
-    // With `soon`, the nodes campaign in the order of their ranks after a resume.
+    // Paused work shows `soon`, and not `no`. So when an operator resumes the work, the nodes know of each other and
+    // campaign in the order of their ranks (7.2, 7.4).
     if (is_paused()) return {Eligible::soon, Obstacle::paused};
     return {Eligible::yes, Obstacle::none};
 }
 
 bool Election::may_campaign() const {
     return std::holds_alternative<Follower>(role_) &&
-           next_term() <= max_term &&  // No higher one is spoken on the wire.
+           next_term() <= max_term &&  // No message may carry a higher term (7.1).
            eligibility(/*as_last_resort=*/true).eligible == Eligible::yes;
 }
 
-// Why this leader makes room as soon as another node is eligible; nothing if it leads on.
+// Why this leader should hand over as soon as another node is eligible; empty if it may go on leading (11.11).
 std::optional<Reason> Election::reason_to_make_room() const {
     if (is_drained() || leaves_voters()) return Reason::drain;
     if (host_.recovery.is_new()) return Reason::health;

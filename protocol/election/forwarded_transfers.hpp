@@ -1,4 +1,5 @@
-// Transfers that an operator asked of this node, and that another node, the leader, carries out.
+// An operator may ask any node to transfer the leadership, but only the leader can do that. This class passes such
+// commands on to the leader, and the leader's answers back to the operator.
 #pragma once
 
 #include <cstdint>
@@ -10,7 +11,8 @@ namespace bellwether::protocol {
 
 class ForwardedTransfers {
 public:
-    // Its answer, or the lack of one within `patience`, is passed on to the operator.
+    // Sends the command to `leader`. The operator gets the leader's answer, or a timeout if none comes within
+    // `patience`.
     void forward(const Context& context, NodeId leader, NodeId target, Duration hold, std::uint64_t command,
                  Duration patience, Incarnation target_life = {});
     void on_response(const Context& context, const Response& response);

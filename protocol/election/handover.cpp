@@ -1,5 +1,10 @@
-// Hand-over: letting go, then an election whose winner was asked beforehand, unless no session stands here any more.
-// docs/internals/rules.md, "Hand-over". It needs no safety rule of its own.
+// The hand-over: a planned change of leader. The leader asks its heir (the successor that it has chosen) whether it
+// could win, stops its own work, and lets go (steps down). The heir then wins an ordinary election, so a hand-over
+// needs no safety rule of its own.
+//
+// A session is a local process that wants to lead. A worker is a host that may lead, but has no vote and no disk. A
+// hold is a time in which no node preempts the leader. A host is silent when it has not been heard for a second or
+// more. Numbers in brackets are rules of docs/internals/rules.md.
 #include <cassert>
 #include <string>
 #include <utility>
@@ -14,7 +19,8 @@ namespace bellwether::protocol {
 
 namespace {
 
-// The heir has that first part for its rehearsal; its answer travels.
+// How long the leader waits for the heir's answer: the time that the heir has for its rehearsal (pre-vote), plus one
+// campaign timeout for the messages to travel (11.2, 11.8).
 Duration patience_for_heir(const Params& params) { return params.brief(params.lease) + params.campaign_timeout; }
 
 std::string with_kill(const Election& election, std::string outcome) {
@@ -23,20 +29,24 @@ std::string with_kill(const Election& election, std::string outcome) {
     return outcome + "; but " + kill_text(work, election.killed_after(), election.overrun()) + ": " + remedy_for_kill;
 }
 
-// 17.8 and 24.3. If it is people's wish alone that the leader goes, a process that does not stop in time keeps leading.
-// A drain without an heir is for a pause, which may have ended since.
+// What happens to a process that does not stop in time. In a shutdown its deadline runs out, and in an operator's pause
+// the leader waits for it. If the leader could just as well stay, as in a transfer or a preemption, the process keeps
+// leading and the hand-over fails. That includes a hand-over that began for a pause which has ended since; it has the
+// reason `drain` and no heir (17.8, 24.3).
 Holding::IfLate if_late(const Host& host, const HandOver& handover, bool is_paused, bool runs_job) {
     if (host.leaving) return Holding::IfLate::runs_out;
     if (is_paused) return Holding::IfLate::is_awaited;
-    // 17.14. The next run of a scheduled job would start beside this one.
+    // A scheduled job that is stopped for an outage keeps its deadline moving while the lease allows. Otherwise the
+    // next run could start beside this one (17.14).
     if (runs_job && handover.reason == Reason::no_quorum) return Holding::IfLate::is_awaited;
     const bool is_wish =
         handover.heir == nobody ? handover.reason == Reason::drain : handover.reason != Reason::session_ended;
     return is_wish ? Holding::IfLate::leads_on : Holding::IfLate::runs_out;
 }
 
-// 11.17. Whether a hand-over goes on though its heir is not able now. Nothing is lost by that while the work stops.
-// Hosts return from an outage one by one, so the heir gets some time beyond the silence of the majority.
+// Whether the hand-over goes on waiting for an heir that cannot take over now, because it or a majority is silent.
+// Waiting costs nothing while the work is still stopping. Hosts return from an outage one by one, so the heir also gets
+// a sixth of a lease more once a majority is heard again (11.17).
 bool bears_silence(const Host& host, const Others& others, HandOver& handover, bool is_work_stopping) {
     if (host.leaving) return false;
     const bool may_return =
@@ -52,7 +62,8 @@ bool bears_silence(const Host& host, const Others& others, HandOver& handover, b
 
 }  // namespace
 
-// `drain` of each version looks for the words "holds the lock".
+// Names the lock or scheduled job for which an operator has to wait. Keep the words "holds the lock": `bellwether
+// drain` of every release looks for them.
 std::string Election::job_text() const {
     const std::string& host = host_.setup.own().name;
     if (sessions_.holds_lock()) return "a command on " + host + " holds the lock \"" + name_.str() + '"';
@@ -103,7 +114,8 @@ void Election::transfer(NodeId target, Duration hold, Requester requester) {
     } else if (target == host_.self.node && (!host_.is_worker() || requester.named_life == host_.self.incarnation)) {
         const Duration left = hold_until_ - host_.now;
         hold_until_ = host_.now + hold;
-        host_.publish_within({});  // The next leader inherits it, even if this one dies now.
+        // The new hold is published at once, so that the next leader inherits it even if this one dies now (11.12).
+        host_.publish_within({});
         answer(
             context(), requester, true, "",
             host_.setup.own().name + " leads already" +
@@ -131,7 +143,7 @@ void Election::hand_over_to_leave(Leader& leader) {
     if (const NodeId heir = others_.best_heir(host_); heir != nobody) {
         begin_handover(heir, host_.leaves_for, {}, true, {});
     } else {
-        // No node can follow. This one leaves all the same, when its last deadline has passed.
+        // No node can take over. The daemon shuts down all the same, once its last deadline has passed (11.15).
         leader.handover = HandOver{.reason = host_.leaves_for, .phase = HandOver::Phase::expiring};
     }
 }
@@ -151,7 +163,9 @@ void Election::prepare(HandOver& handover, NodeId heir) {
     handover.deadline = host_.now + patience_for_heir(host_.params());
     decide({.rule = Rule::handover_prepare, .peer = heir, .reason = handover.reason});
     if (host_.is_worker() || host_.means_workers(heir)) {
-        handover.phase = HandOver::Phase::expiring;  // 21.14: the links that the heir reports answer the question.
+        // With a worker on either side, the leader does not ask first. Each worker reports which voters it reaches, and
+        // that already tells whether it could win (21.14).
+        handover.phase = HandOver::Phase::expiring;
         handover.deadline = never;
         host_.publish_within(host_.params().publish_patience());
         return;
@@ -179,7 +193,7 @@ void Election::on_transfer(const Transfer& transfer) {
     auto* leader = std::get_if<Leader>(&role_);
     if (leader == nullptr || !leader->handover || leader->handover->request != transfer.request ||
         leader->handover->heir != transfer.sender || leader->handover->phase != HandOver::Phase::probing) {
-        return;  // It answers an earlier hand-over.
+        return;  // The answer is for an earlier hand-over or another heir, or is a repetition.
     }
     if (transfer.step != TransferStep::ready) {
         handover_failed(*leader, Rule::handover_refused);
@@ -199,7 +213,9 @@ void Election::drive_handover(Leader& leader) {
     }
     if (handover.reason == Reason::session_ended) {
         if (reason_to_let_go().empty() && leader.holder < max_holder) {
-            leader.handover.reset();  // One stands again.
+            // The hand-over began for lack of a session that may lead. Now there is one again, so the leader
+            // stays (17.10).
+            leader.handover.reset();
             return;
         }
         handover.heir = others_.best_heir_without_wait(host_, sessions_.was_lock() ? host_.self.node : nobody);
@@ -211,7 +227,8 @@ void Election::drive_handover(Leader& leader) {
         const bool is_work_stopping = sessions_.holder() != nullptr && !works_on(*sessions_.holder(), leader);
         if (!bears_silence(host_, others_, handover, is_work_stopping))
             return handover_failed(leader, Rule::handover_refused);
-        if (!is_work_stopping) return;  // No work is stopped or let go for an heir that may be dead.
+        // The heir may be dead, so the leader neither stops its work nor lets go for it yet (11.17).
+        if (!is_work_stopping) return;
     }
     switch (holding().stop(handover.reason, if_late(host_, handover, is_paused(), runs_job()))) {
         case Holding::Stop::done: return depart(leader, handover.heir, handover.reason);
@@ -222,12 +239,13 @@ void Election::drive_handover(Leader& leader) {
     }
 }
 
-// The leader leads on. A hand-over for which any heir will do asks the next best one; a shutdown does without in the
-// end.
+// The heir cannot take over. If any heir will do, the leader asks the next best one. When none is left, a leader that
+// shuts down goes without an heir, and any other goes on leading (11.8).
 void Election::handover_failed(Leader& leader, Rule why) {
     HandOver& handover = *leader.handover;
     decide({.rule = why, .peer = handover.heir, .span = patience_for_heir(host_.params())});
-    const Peer* heir = host_.liveness.find(handover.heir);  // Null for workers, of which the last one has just gone.
+    // Null if the heir was "any worker", and the last waiting worker has just gone.
+    const Peer* heir = host_.liveness.find(handover.heir);
     const bool is_outage =
         host_.is_quorum_silent() || (host_.is_linked(handover.heir) && host_.is_silent(handover.heir));
     if (heir != nullptr && !is_outage && !heir->last.leaving && !heir->last.draining) {
@@ -267,9 +285,12 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
         stepped_down_until_ = host_.now + leader.handover->hold;
     } else if (reason == Reason::session_ended && heir != nobody && sessions_.front() != nullptr &&
                sessions_.repeated_failure() == leader.token()) {
-        stepped_down_until_ = departure_->until;  // 25.8. By its rank, this host might win again at once.
+        // The service keeps failing on this host, which might win again at once by its rank. So the host stays out
+        // while it names its heir (25.8).
+        stepped_down_until_ = departure_->until;
     }
-    // 19.18. If no other host waits for a lock, the next call of this host has no successor to make room for.
+    // A node that has let go normally holds back its own campaign, so that the heir goes first. If no other host wants
+    // this lock, that wait would only delay the next caller on this host (11.7, 19.18).
     const bool is_free_lock =
         reason == Reason::session_ended && sessions_.was_lock() && !others_.is_any_eligible(host_);
     if (!involves_worker && !is_free_lock) heir_wait_until_ = host_.now + patience;
@@ -280,17 +301,24 @@ void Election::depart(Leader& leader, NodeId heir, Reason reason) {
     let_go(reason);
 }
 
-// A claim has been heard, or the heir has had its time.
+// Ends the wait for the heir, and answers the operator. `claimant` is the new leader, or `nobody` if the heir's time is
+// up. An heir that has not won is passed over for a while, so that the same hand-over does not fail again at
+// once (11.9).
 void Election::end_departure(NodeId claimant, const std::string& worker, Incarnation life) {
     const Departure departed = *std::exchange(departure_, std::nullopt);
     if (departed.heir != nobody) {
         const bool is_by_itself = departed.reason == Reason::preempted || departed.is_after_stepping_down;
-        const bool is_spread = host_.means_workers(claimant) && service_.shards() != 0;  // 22.5 holds instead.
+        // A shard (one part of split work) has moved to a worker. The voters judge failing workers by their age, so
+        // this move starts no wait (22.5).
+        const bool is_spread = host_.means_workers(claimant) && service_.shards() != 0;
         if (claimant != departed.heir) {
-            // 17.10. No work was stopped for that heir, and its own may have been too short for a claim to be heard.
+            // An heir is not blamed if the leader went for lack of a session. No work was stopped for that heir, and it
+            // may have won and finished too quickly for this node to hear of it (17.10).
             if (departed.reason != Reason::session_ended) others_.pause_longer_for(context(), departed.heir);
         } else if (is_by_itself && !is_spread) {
-            // It counts if the node fails and comes back. One that makes room for an operator ends it.
+            // The heir has preempted this node, or has replaced a leader that had stepped down before. If it fails and
+            // comes back soon, it must wait before it preempts again, or a flapping node would move the leadership each
+            // time. Any other successful hand-over ends the heir's waits (11.9, 11.14).
             others_.wait_longer_for(context(), departed.heir);
         } else {
             others_.end_wait_for(departed.heir);
@@ -299,7 +327,8 @@ void Election::end_departure(NodeId claimant, const std::string& worker, Incarna
     const bool is_heir = claimant == departed.heir && life == departed.requester.named_life;
     const bool as_asked = is_heir || (claimant != nobody && departed.reason != Reason::transfer);
     if (claimant == nobody) {
-        stepped_down_until_ = long_ago;  // It stepped down for an heir, and there is none.
+        // No successor has won, so a node that has stepped down may lead again at once (11.16).
+        stepped_down_until_ = long_ago;
         answer(context(), departed.requester, false, "unable", with_kill(*this, "the chosen node did not win"));
     } else {
         answer(context(), departed.requester, as_asked, as_asked ? "" : "unable",
@@ -314,7 +343,8 @@ void Election::forward_transfer(NodeId target, Duration hold, std::uint64_t comm
                "this node knows no leader to pass the command to");
         return;
     }
-    // The leader asks its heir and waits for its last deadline before it gives its process that time.
+    // The leader first asks its heir and waits for its last deadline, and only then gives its process the time to stop.
+    // So this node waits two leases longer than that time for the answer.
     forwarded_.forward(context(), leader, target, hold, command, handover_time() + 2 * host_.params().lease,
                        target_life);
 }

@@ -1,4 +1,5 @@
-// The words for work that has outlasted its grace, which a reply, the history and a finding share.
+// The words for work that did not stop within its grace, the time that it gets to stop in a hand-over. The reply to an
+// operator, the history and the status share these words, so that they agree.
 #pragma once
 
 #include <string>
@@ -9,7 +10,7 @@
 
 namespace bellwether::protocol {
 
-// "the work of tasks had not stopped within 5 s, and was killed"
+// For example: "the work of tasks had not stopped within 5 s, and was killed".
 [[nodiscard]] inline std::string kill_text(const std::string& work, Duration killed_after, Overrun overrun) {
     const std::string late = work + " had not stopped within " + text(killed_after);
     switch (overrun) {

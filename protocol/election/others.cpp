@@ -1,3 +1,7 @@
+// What this node knows of the other nodes in one election, and which of them could take over from a leader.
+//
+// A node whose leadership or hand-over has failed has to wait: for some time it preempts no leader, and no node lets it
+// campaign first. Numbers in brackets are rules of docs/internals/rules.md.
 #include "protocol/election/others.hpp"
 
 #include <algorithm>
@@ -7,8 +11,9 @@ namespace bellwether::protocol {
 
 namespace {
 
-// An operator has stopped the sender or its job, has drained it, or has moved its leadership. A daemon that ends
-// because its disk has failed is leaving, too, but gives the reason `health`.
+// Whether an operator has stopped the sender or its work, has drained it, or has moved its leadership. That is no
+// failure, so the sender need not wait afterwards. A daemon that ends because its disk has failed also says that it is
+// leaving, but gives the reason `health`, and does not count (11.14).
 bool has_made_room(const Heartbeat& news, const ElectionView& view, const ElectionView& before) {
     const bool was_asked =
         before.stands == Stands::leading && (view.reason == Reason::stepdown || view.reason == Reason::transfer);
@@ -17,7 +22,8 @@ bool has_made_room(const Heartbeat& news, const ElectionView& view, const Electi
     return is_job_stopped || (view.stands == Stands::none && (was_asked || is_stopped || news.draining));
 }
 
-// Workers count as eligible only while a voter that is heard says so.
+// Whether `node` is linked and still heard. The one entry for all workers (hosts that lead without a vote) needs no
+// such test: it is eligible only while a voter that is heard reports a waiting worker.
 bool is_within_reach(const Host& host, NodeId node) {
     return host.means_workers(node) || (host.is_linked(node) && !host.is_silent(node));
 }
@@ -28,7 +34,8 @@ ElectionView Others::hear(const Context& context, const Heartbeat& news, const E
     const Host& host = context.host;
     OtherNode& node = nodes_[news.sender];
     if (node.incarnation != news.incarnation) {
-        // A leader that dies soon after its win, and is back at once, is not the first to lead again.
+        // A leader that restarts soon after its win has to wait. Otherwise a daemon in a crash loop would take the
+        // leadership back after each restart (11.9).
         if (node.leading_since != never && host.now < node.leading_since + host.params().probation()) {
             wait_longer_for(context, news.sender);
         }
@@ -132,7 +139,8 @@ std::vector<std::pair<Eligible, Rank>> Others::candidates(const Host& host, bool
             continue;
         }
         const Heartbeat& last = host.liveness.find(id)->last;
-        const bool tells_of_drains = !last.version.empty();  // The first release does not.
+        // Release 0.1.0 does not say whether it is drained, so such a node is not listed on a guess.
+        const bool tells_of_drains = !last.version.empty();
         const bool is_last_resort =
             nodes_stand && node.view.priority.value > 0 && !last.leaving && !last.draining && tells_of_drains;
         if (node.view.eligible != Eligible::no || is_last_resort) {
@@ -182,7 +190,9 @@ NodeId Others::best_heir_without_wait(const Host& host, NodeId last_turn) const 
     return std::get<NodeId>(best);
 }
 
-// Measured to the last two-way proof, not to now: a node that flaps just under the delay gets nothing.
+// Whether `node` has been linked and eligible for `preempt_delay`. The time runs up to the last heartbeat that the node
+// has acknowledged, and not up to now. Otherwise a node that fails again and again just before the delay is over could
+// still preempt the leader (12.2).
 bool Others::was_well_long(const Host& host, NodeId node) const {
     if (host.means_workers(node)) return host.now >= workers_well_from(host);
     const OtherNode& other = nodes_.at(node);
@@ -197,7 +207,7 @@ bool Others::was_well_long(const Host& host, NodeId node) const {
 void Others::lengthen(const Context& context, NodeId heir, Wait& wait) const {
     const Host& host = context.host;
     if (host.now >= wait.until + 10 * wait.length) {
-        wait.length = {};  // That was long ago.
+        wait.length = {};  // The last wait ended long ago, so the doubling starts anew (11.13).
     }
     wait.length =
         std::clamp<Duration>(2 * std::max(wait.length, preempt_delay_), host.params().lease, max_handover_backoff);

@@ -1,9 +1,12 @@
-// A hand-over by a leader of the first release, where processes stand.
+// Compatibility with a leader of release 0.1.0 that hands over an election among local processes.
 //
-// Such a leader does not let go. It stands for its term until its lease would have been over, names its heir, and says
-// how much of the lease is left: an heir of that release lets its process act on the rest before it is voted for. So
-// its voters stay bound to it, and are free for that heir alone. A node of this version passes nothing on, and as an
-// heir it takes the offer for a letting go: it is voted for before its process acts.
+// A leader normally steps down, which frees its voters for the heir (its chosen successor). A leader of 0.1.0 does not.
+// It keeps its term until its lease would have ended, names the heir, and says how much of the lease is left. An heir
+// of 0.1.0 lets its process act on that rest before it is elected. So the voters must go on supporting the old leader,
+// and may vote for that heir alone.
+//
+// A node of this release passes no lease on. As an heir it treats the offer as a step-down, and wins an election before
+// its process acts (docs/internals/rules.md, 18.1).
 #pragma once
 
 #include "protocol/messages/messages.hpp"
@@ -16,7 +19,8 @@ namespace bellwether::protocol {
     return passes_lease_on(view) && view.heir == heir;
 }
 
-// The leader is told when its heir may not campaign, so that it frees its voters now and not when the lease is over.
+// The message of an heir that may not campaign. Without it, the old leader would keep its voters from electing another
+// node until its lease ended.
 [[nodiscard]] inline Transfer declined(Instance heir, const ElectionName& election, Term passed_on) {
     return {.sender = heir.node,
             .incarnation = heir.incarnation,

@@ -1,6 +1,7 @@
-// A trial of a campaign. The node sends the voters a probe, which is a vote request that binds none of them, and makes
-// a write to see that its disk works. A node rehearses after a failed campaign, and when a leader asks it to take over.
-// docs/internals/rules.md 7.12 and 11.2.
+// A rehearsal is a pre-vote. The node sends the voters a probe, which is a vote request that commits none of them, and
+// makes a write to see that its disk works. A node rehearses after a failed campaign, and when a leader asks it to take
+// over. So a node that cannot win neither ties up the voters nor makes a leader step down in vain
+// (docs/internals/rules.md, 7.12 and 11.2).
 #pragma once
 
 #include <cstdint>
@@ -24,7 +25,8 @@ public:
     // The earliest start of the next rehearsal, so that a node does not flood the voters with probes.
     [[nodiscard]] Time next_one() const { return next_one_; }
     [[nodiscard]] Time deadline() const { return under_way_ ? under_way_->deadline : never; }
-    // `can_win` needs the write, and grants from a majority. Call this and the next three only in a rehearsal.
+    // `can_win` needs the write, and grants from a majority. Call this function and the next three only while a
+    // rehearsal is under way.
     [[nodiscard]] Outcome outcome(const Host& host) const;
     [[nodiscard]] bool is_written(const Host& host) const { return host.is_stored(under_way_->write); }
     [[nodiscard]] bool is_answer_missing(const Host& host) const;  // Whether any voter, or the disk, has yet to answer.

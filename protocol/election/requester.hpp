@@ -1,4 +1,4 @@
-// A person or a node that asked for a change of leader, and is told how it ended.
+// The operator or node that has asked for a change of leader, and how the answer gets back to it.
 #pragma once
 
 #include <cstdint>
@@ -9,15 +9,16 @@
 namespace bellwether::protocol {
 
 struct Requester {
-    std::uint64_t command{};  // A local Command; 0: none.
-    NodeId peer{};  // A node that forwarded the command, if one did.
+    std::uint64_t command{};  // The number of the command, if an operator gave it on this host; else 0.
+    NodeId peer{};  // The node that has forwarded the command, if the command came from another host.
     Incarnation incarnation{};
     std::uint64_t request{};
     Route route{};
-    Incarnation named_life{};  // The worker that it wants to lead; 0: it has named none.
+    // If the operator wants a worker (a host without a vote) to lead: its incarnation; else 0.
+    Incarnation named_life{};
 };
 
-// Does nothing if there is no requester.
+// Tells the requester how its command has ended. Does nothing if the change of leader had no requester.
 void answer(const Context& context, const Requester& requester, bool done, std::string reason, std::string text);
 
 }  // namespace bellwether::protocol

@@ -1,17 +1,22 @@
+// Tests whether this node's disk and vote requests work, once a campaign has raised a doubt about them. The test is a
+// rehearsal (pre-vote) with a trial write. If the test fails too, the node shows that it is not eligible, so that no
+// other node waits for it (docs/internals/rules.md, 7.17).
 #include "protocol/election/self_test.hpp"
 
 #include <algorithm>
 
 namespace bellwether::protocol {
 
-// A worker has no disk, and its requests travel with its heartbeats.
+// Only a voter doubts itself. A worker (a host that leads without a vote) has no disk that could hang. Its vote
+// requests take the same way as its heartbeats, so they cannot fail unnoticed.
 void raise_doubt(Host& host, Doubt doubt) {
     if (host.stores()) host.doubt = std::max(host.doubt, doubt);
 }
 
 void test_self(Host& host, Rehearsal& rehearsal) {
     if (rehearsal.is_under_way() && rehearsal.is_answered(host)) host.doubt = Doubt::none;
-    if (host.doubt == Doubt::none || !host.quorum_linked()) {  // Without links, missing answers prove nothing.
+    // While the node reaches no majority, missing answers say nothing about the node itself, so the test rests.
+    if (host.doubt == Doubt::none || !host.quorum_linked()) {
         rehearsal = {};
         return;
     }

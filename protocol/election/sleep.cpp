@@ -1,7 +1,12 @@
-// How an election goes to sleep after a step, and how it catches up when it wakes. core/node_sleep.cpp wakes it.
+// How an election goes to sleep after a step, and how it catches up when it wakes. Steps skip a sleeping election, so a
+// thousand quiet elections cost little. core/node_sleep.cpp does the waking.
 //
-// It sleeps through heartbeats in which a peer says the same of it again. Such a heartbeat only moves three things
-// forward: the newest word of that peer, the last event, and the lease. So the last of them stands for all.
+// An election sleeps through each heartbeat in which a peer repeats what it last said about that election. Such a
+// heartbeat only moves three times forward: when the peer was last heard, the last event, and the end of the lease. So
+// on waking, the election reads only the last heartbeat of each peer.
+//
+// A peer is linked for as long as its acknowledgement of this node's heartbeats lasts. Numbers in brackets are rules of
+// docs/internals/protocol.md and rules.md.
 #include <algorithm>
 
 #include "protocol/election/election.hpp"
@@ -33,7 +38,7 @@ void Election::catch_up() {
     }
 }
 
-// That peer, if this election has not heard its last heartbeat.
+// The peer `id`, if its last heartbeat came while this election slept and is still unread; else null.
 const Peer* Election::slept_through(NodeId id, const OtherNode& node) const {
     const Peer* peer = host_.liveness.find(id);
     const bool is_behind = peer != nullptr && peer->last.incarnation == node.incarnation && node.sent < peer->last.sent;
@@ -47,7 +52,9 @@ bool Election::hear_again(const Heartbeat& news, const ElectionView& view, const
 }
 
 Time Election::last_event() const {
-    if (is_bound_to(worker_id) && host_.means_workers(worker_id)) return host_.now;  // Its heartbeats do not wake it.
+    // This voter supports a worker (a host that leads without a vote). The worker's heartbeats do not wake the
+    // election, which must not look idle because of that.
+    if (is_bound_to(worker_id) && host_.means_workers(worker_id)) return host_.now;
     Time last = last_event_;
     for (const auto& [id, node] : others_.all()) {
         const bool is_idle = node.view.stands == Stands::none && !relays_claim(node.view);
@@ -57,8 +64,10 @@ Time Election::last_event() const {
     return last;
 }
 
-// 9.2 counts the same echoes as a link does. So if each linked peer supports this leader, and no other promise runs,
-// its lease ends when the links to a quorum do. That stays so until a peer says something new, or a link comes or goes.
+// Whether this leader's lease ends exactly when its links to a majority do. Then the election can sleep, and need not
+// count each acknowledgement. Lease and links count the same acknowledgements, so that is the case if each linked peer
+// supports this leader, and no promise of another peer still runs. It stays so until a peer says something new, or a
+// link comes or goes (9.2, 20.3).
 bool Election::is_supported_by_all_links() const {
     const auto* leader = std::get_if<Leader>(&role_);
     if (leader == nullptr || lease_until() != host_.quorum_linked_until()) return false;
@@ -71,7 +80,9 @@ bool Election::is_supported_by_all_links() const {
     });
 }
 
-// 17.3, for a shard whose process just goes on working.
+// The times by which the node can extend the deadline of the leading process without waking this election. That is done
+// only for a shard (one part of split work) whose process simply goes on working; else the result is
+// empty (17.3, 20.3).
 std::optional<Extension> Election::shared_extension() const {
     const Holder* holder = sessions_.holder();
     if (!sleep_.is_lease_shared || holder == nullptr || holder->session.shards == 0) return std::nullopt;
@@ -87,8 +98,9 @@ void Election::extend_in_sleep(Time until) {
     sleep_.extension = shared_extension();
 }
 
-// Nothing is under way, and the voter is where the other nodes say that it should be. Then it changes nothing that a
-// node says the same again.
+// Whether a heartbeat that repeats a peer's last one would change nothing, so that the election can sleep through it.
+// That needs two things: no campaign or hand-over is under way, and this voter supports the node that leads, or is free
+// while no node campaigns or leads.
 bool Election::is_steady() const {
     if (std::holds_alternative<Candidate>(role_) || departure_ || may_since_ || successor_.is_asked() ||
         heir_wait_until_ > host_.now || !has_heard_all()) {
@@ -99,20 +111,23 @@ bool Election::is_steady() const {
         const bool waits_for_lease =
             takes_sessions() && !sleep_.extension &&
             (holder == nullptr || holder->killed || host_.now >= next_extension(*holder, host_));
-        const bool waits_for_token = holder != nullptr && holder->stop_by != never;  // After a hand-over that failed.
+        // A hand-over has failed after the process was told to stop, so the process waits for a new token (17.6).
+        const bool waits_for_token = holder != nullptr && holder->stop_by != never;
         return sleep_.is_lease_shared && !leader->handover && !waits_for_lease && !waits_for_token &&
                preemptor() == nobody;
     }
     if (voter_.is_free()) {
         return !host_.is_voter || !others_.is_any_standing(host_);
     }
-    if (host_.means_workers(voter_.binding()->to.node)) return true;  // News of that worker wakes it.
+    // This voter supports a worker, and any change of that worker wakes the election anyway.
+    if (host_.means_workers(voter_.binding()->to.node)) return true;
     const OtherNode* leader = others_.find(voter_.binding()->to.node);
     return leader != nullptr && leader->incarnation == voter_.binding()->to.incarnation &&
            leader->view.stands == Stands::leading;
 }
 
-// It knows the last word of each peer that is heard, and would learn nothing from hearing that again.
+// Whether this election has read the last heartbeat of each peer that is still heard, and would learn nothing from a
+// repetition of that heartbeat.
 bool Election::has_heard_all() const {
     return std::ranges::all_of(host_.liveness.peers(), [&](const auto& entry) {
         const auto& [id, peer] = entry;
@@ -123,7 +138,8 @@ bool Election::has_heard_all() const {
     });
 }
 
-// `shown` changes by the time or by an echo, or there is a trouble to report.
+// Whether this election's part of the heartbeat must be computed anew each time, even during the sleep. That is so
+// while it has a countdown, while a mere acknowledgement could change it, or while there is a fault to report.
 bool Election::is_shown_anew() const {
     const bool counts_down = hold_ms() > 0 || (is_leading() && others_.end_of_waits(host_.now) != never);
     return counts_down || tokens_.may_have_fallen(host_, others_) || has_ignored_revoke() ||
@@ -137,7 +153,8 @@ Time Election::deadline() const {
         consider(candidate->deadline);
     }
     if (const auto* leader = std::get_if<Leader>(&role_)) {
-        if (!sleep_.is_lease_shared) consider(lease_until());  // The end of a link wakes all.
+        // A lease that ends with the links needs no timer, because the end of a link wakes all elections.
+        if (!sleep_.is_lease_shared) consider(lease_until());
         consider(steady_from(*leader));
         if (leader->handover) {
             consider(leader->handover->deadline);
@@ -146,12 +163,15 @@ Time Election::deadline() const {
         consider(others_.end_of_waits(host_.now));
         consider(others_.workers_well_from(host_));
     }
-    if (has_applicants(context())) consider(others_.end_of_waits(host_.now));  // A node may go first again.
+    // Workers wait here. When a node's wait after a failure ends, that node may go before them again, so the voter must
+    // review which worker it advises.
+    if (has_applicants(context())) consider(others_.end_of_waits(host_.now));
     if (may_since_) {
         consider(host_.is_worker() ? turn_of_worker() : turn());
     }
     consider(backoff_.cools_down_until());
-    consider(backoff_.cools_down_until() - host_.params().campaign_timeout);  // From then on it says `soon`.
+    // One campaign timeout before its cool-down ends, the node begins to show that it is `soon` eligible (7.2).
+    consider(backoff_.cools_down_until() - host_.params().campaign_timeout);
     consider(stepped_down_until_);
     consider(heir_wait_until_);
     consider(hold_until_);

@@ -1,5 +1,6 @@
-// This node as the heir: the successor that a leader has chosen. The leader first asks whether the heir could win. If
-// so, the leader lets go and names the heir, which campaigns at once. docs/internals/rules.md 11.1 to 11.5.
+// This node as the heir: the successor that a leader has chosen. The leader first asks whether the heir could win, so
+// that it does not stop its work in vain. If so, the leader lets go (steps down) and names the heir, which campaigns at
+// once (docs/internals/rules.md, 11.1 to 11.5).
 #pragma once
 
 #include <cstdint>
@@ -10,19 +11,21 @@
 
 namespace bellwether::protocol {
 
-// A leader names this node as its heir.
+// The news that a leader has let go and names this node as its heir.
 struct Nomination {
     NodeId leader{};
     Reason reason{};
     Duration hold{};  // After the heir has won, no node preempts it for this long.
-    // Normally 0. A leader of 0.1.0 does not let go, but passes on its lease of this term (passed_on_lease.hpp).
+    // Normally 0. A leader of release 0.1.0 does not let go, but passes the rest of its lease on to the heir. This is
+    // then that leader's term (passed_on_lease.hpp).
     Term passed_on{};
 };
 
 class Successor {
 public:
-    // The leader asks whether this node could win, so this node begins a rehearsal. The caller passes no `probe` if
-    // this node may not lead or is bound to another node, and the answer is then "unable" at once.
+    // The leader asks whether this node could win, so this node begins a rehearsal (pre-vote) with `probe`. The caller
+    // passes no `probe` if this node may not lead, or supports another node than that leader. The answer is then
+    // "unable" at once.
     void prepare(const Context& context, const Transfer& transfer, const std::optional<VoteRequest>& probe);
     // Counts a voter's answer to the probe. Returns false if the reply is for another request.
     [[nodiscard]] bool count(const VoteReply& reply) { return rehearsal_.count(reply); }
