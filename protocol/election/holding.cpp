@@ -1,3 +1,9 @@
+// Gives the leadership of this host to one local process at a time, and takes it back.
+//
+// A session is a local process that wants to lead. The holder is the session that has the fencing token. The holder may
+// act until a deadline, which the daemon extends while the lease lasts. A session may name other processes that do its
+// work, and the daemon kills those just before the deadline. A package is a client library that uses HTTP. Numbers in
+// brackets are rules of docs/internals/rules.md.
 #include "protocol/election/holding.hpp"
 
 #include <algorithm>
@@ -9,7 +15,7 @@ namespace bellwether::protocol {
 
 namespace {
 
-// It is the holder of the present leadership.
+// Whether the holder has the token of the present leadership, and not one of a leadership that has ended.
 bool holds(const Holder& holder, const Leader* leader) { return leader != nullptr && holder.token == leader->token(); }
 
 }  // namespace
@@ -28,14 +34,17 @@ Time early_stop(const Holder& holder, const Leader* leader, const Host& host) {
     return margin > Duration{} ? holder.valid_until - margin : never;
 }
 
-// All shards of a host are extended at the same moments, so that one wake-up and one message serve them all.
+// When the holder gets its next deadline. Work may be split into many shards, each with its own election. All shards of
+// a host are extended at the same moments, so that one wake-up and one message serve them all (20.3).
 Time next_extension(const Holder& holder, const Host& host) {
     const Duration early =
         holder.session.shards == 0 ? Duration{} : holder.told_at.time_since_epoch() % host.interval();
     return holder.told_at - early + host.interval();
 }
 
-// 17.8. With `forks`, or after an exception, a package gives a shard back only when its last deadline has passed.
+// How much longer a hand-over waits for a shard of a package. If the work forks or has raised an exception, the package
+// gives the shard back only when its last deadline has passed. Without this extra lease, such a hand-over would
+// fail (17.8).
 Duration time_to_give_back(const Session& session, const ElectionSettings& settings, const Host& host) {
     const bool may_be_late = session.is_of_package && session.shards != 0;
     return may_be_late && settings.timeout_follows_grace && !host.leaving ? host.params().lease : Duration{};
@@ -83,7 +92,8 @@ void Holding::hear(const SessionEvent& event) {
     const bool resigns = std::holds_alternative<SessionResign>(event.news);
     if (alive != nullptr) {
         sessions_.hear(event.session, host_.now, alive->condition, alive->priority);
-        // 17.15. Parts of the work may go on, so the holder stays.
+        // The holder reports that its run has failed. It keeps the token, because parts of the work may still
+        // act (17.15).
         if (const auto end = end_told_by(event); is_holder && end && is_failure(ending_of(*end)))
             decide({.rule = Rule::run_failed, .peer = host_.self.node, .token = holder->token, .failure = end});
         if (is_holder && alive->exit_status && !alive->is_unasked) {
@@ -104,24 +114,28 @@ void Holding::hear(const SessionEvent& event) {
         note_resignation(holder->session, resign);
         note_kill(*holder, resign.killed_after, resign.overrun);
         if (resign.failure == session::Failure::stuck) note_doubt(*holder);
-        holder->end = SessionEnd::gone;  // By its own word.
+        holder->end = SessionEnd::gone;  // The holder has resigned, so it has said itself that nothing acts any more.
         release_holder("resigned");
     } else if (sessions_.leave(event.session)) {
-        // 11.14. A host that has to wait holds no token, and is restarted after a repair all the same.
+        // The clean stop of a waiting session counts, too. The other nodes pass a host over after its failures, and a
+        // clean stop ends that. Such a host holds no token, so otherwise a restart after a repair would not help
+        // it (11.14).
         if (resigns && holder == nullptr && std::get<SessionResign>(event.news).was_stopped()) sessions_.note_stop();
         session_ends(event.session, resigns ? "resigned" : "is dead or out of sight");
     }
 }
 
-// A service that is stopped cleanly says so, or resigns without an end of its work to report. A process that has only
-// given up its wait has stopped nothing.
+// Notes whether the holder was stopped on purpose, so that the status reports no missing service. A stop is clean if
+// the exit status says so, or if the session resigns with no exit status. A process that has only given up waiting, or
+// has left its token unused, has stopped no service (16.5, 17.16).
 void Holding::note_resignation(const Session& session, const SessionResign& resign) {
     if (resign.was_stopped()) sessions_.note_stop();
     const bool is_clean = resign.was_stopped() || (!resign.exit_status && !resign.late && !resign.is_unused);
     if (session.is_service && is_clean) service_.note_stop();
 }
 
-// 17.13. The process reports a kill or an interrupt of its own. Otherwise, work that outlasts its hand-over runs on.
+// Records for operators that the work did not stop in time. The process itself reports if it has killed or interrupted
+// its work. Without such a report, work that has outlasted its time to stop counts as having run on (17.13).
 void Holding::note_kill(const Holder& holder, Duration reported_after, Overrun reported) {
     if (!holds(holder, leader_)) return;
     if (reported_after > Duration{}) {
@@ -140,12 +154,14 @@ void Holding::note_kill(const Holder& holder, Duration reported_after, Overrun r
             .overrun = sessions_.overrun()});
 }
 
-// 24.10. The work has not said that it has stopped, and was not seen to die.
+// Records that the work may still run: it has not said that it has stopped, and was not seen to die. An operator who
+// pauses this work must then not be told that it has stopped (24.10).
 void Holding::note_doubt(const Holder& holder) {
     if (holds(holder, leader_)) sessions_.note_kill(sessions_.killed_after(), Overrun::ran_on);
 }
 
-// Its process is dead; those that it named may live.
+// The holder's own process is dead or out of sight. The token is free at once only if all processes that it named are
+// dead too, and it does not fork. Otherwise some process may still act, so the next session has to wait (17.4).
 void Holding::end_holder(Holder& holder, const SessionEvent& event) {
     const bool is_gone = std::holds_alternative<SessionGone>(event.news);
     if (is_gone && !holder.session.forks) {
@@ -165,7 +181,7 @@ void Holding::end_holder(Holder& holder, const SessionEvent& event) {
     holder.end = is_gone ? SessionEnd::gone : SessionEnd::lost;
 }
 
-// No process here acts with its token any more.
+// Frees the token, once no local process can act with it any more. A holder that has ended also loses its session.
 void Holding::release_holder(const char* end) {
     const Holder holder = *sessions_.holder();
     sessions_.release();
@@ -174,12 +190,13 @@ void Holding::release_holder(const char* end) {
     }
 }
 
-// --- What time makes true ---
+// --- Timeouts and deadlines ---
 
 void Holding::drive(Time lease_until) {
     end_silent_sessions();
     if (host_.is_worker() && settings_.candidate != Candidacy::session) {
-        // They have joined before it had the voters' settings.
+        // A worker (a host that leads without a vote) gets its settings from the voters. These sessions joined before
+        // the worker learnt that this election chooses a host and not a process, so they are refused now.
         for (const SessionId session : sessions_.leave_silent(never)) {
             tell(session, session::Refused{.reason = "node_stands", .text = hosts_stand_text});
             session_ends(session, "may not stand here");
@@ -190,7 +207,8 @@ void Holding::drive(Time lease_until) {
     }
 }
 
-// While this node itself stood still, no session counts as silent.
+// Refuses the sessions that have sent nothing for `session_timeout`. Time in which this daemon itself was frozen does
+// not count, because it could not hear them then (17.7).
 void Holding::end_silent_sessions() {
     const Duration timeout = host_.setup.session_timeout;
     const auto is_silent = [&](Time heard) { return host_.now >= std::max(heard, host_.awake_since) + timeout; };
@@ -231,7 +249,9 @@ void Holding::drive_holder(Holder& holder, Time lease_until) {
     }
 }
 
-// A lease that began while the mesh had a short one is always near its end, and that is no outage.
+// Notes whether the lease has been long enough for an early stop, which asks the work to stop before an outage ends the
+// lease. Just after the configured lease was lengthened, the running lease is still short and always near its end. That
+// must not be taken for an outage (17.14).
 void Holding::note_lease(Time until) {
     const Duration lease = host_.shortest_lease();
     bool& is_long = leader_->has_had_long_lease;
@@ -263,8 +283,9 @@ void Holding::note_win(std::uint16_t shards) {
     if (const Session* first = sessions_.front()) service_.note(*first);
 }
 
-// A token names one holder and one time of holding. A session that is granted the leadership again, because a hand-over
-// has failed, gets a new token: its answer for the old one may be on its way, and must not take the new one back.
+// Gives the first session a token, if no other local process may still act. No token is granted twice. A session that
+// leads again after a failed hand-over gets a new token: its "I have stopped" for the old token may still be on its
+// way, and must not give the new token back (17.5, 17.6).
 Holding::Grant Holding::grant(Time lease_until) {
     Leader& leader = *leader_;
     if (const Holder* last = sessions_.holder()) {
@@ -273,10 +294,11 @@ Holding::Grant Holding::grant(Time lease_until) {
             return Grant::none;
         }
         if (!is_present) {
-            return Grant::none;  // It may act until its time is over.
+            return Grant::none;  // The last holder may still act until its deadline, so no other session gets a token.
         }
     }
-    // Nothing is begun that would have to be stopped or killed at once.
+    // No token is granted so near the end of the lease that the work would have to be stopped or killed at
+    // once (17.3, 17.14).
     const bool has_time = host_.now < lease_until - std::max(host_.kill_margin(), host_.stop_margin());
     if (!has_time || leader.may_be_believed(context_)) {
         return Grant::none;
@@ -306,7 +328,7 @@ Holding::Grant Holding::grant(Time lease_until) {
 
 void Holding::revoke(Holder& holder, Reason reason, Time stop_by) {
     if (holder.end != SessionEnd::none) {
-        return;  // Its process is gone.
+        return;  // The session has ended or was refused, so it cannot be asked to stop.
     }
     holder.stop_by = stop_by;
     holder.revoked_at = host_.now;
@@ -372,7 +394,8 @@ Time next_session_deadline(const Host& host, const Sessions& sessions, const Lea
     if (const Session* first = sessions.front()) consider(first->patient_until);
     const Holder* holder = sessions.holder();
     if (leader != nullptr && !leader->handover) {
-        consider(leader->believed_until());  // Then the next one may be granted.
+        // When the last announced deadline has passed, the next session may get a token.
+        consider(leader->believed_until());
         if (holder == nullptr && sessions.was_lock()) consider(leader->end_of_turn());
     }
     if (holder == nullptr) {
@@ -384,7 +407,8 @@ Time next_session_deadline(const Host& host, const Sessions& sessions, const Lea
         if (holder->is_awaited && holder->session.is_of_package) consider(holder->stop_by + host.params().lease);
     }
     if (agenda_extends) {
-        return next;  // The agenda has the rest.
+        // The node's timer table extends this holder while the election sleeps, and watches the deadlines below (20.3).
+        return next;
     }
     if (may_be_extended(*holder, leader, host.now)) {
         consider(next_extension(*holder, host));

@@ -1,7 +1,8 @@
-// Which session of this host may act, with which token and until when. docs/internals/rules.md, "Sessions".
+// Which session of this host may act, with which fencing token and until when. A session is a local process that wants
+// to lead. The holder is the session that has the token. Numbers in brackets are rules of docs/internals/rules.md.
 //
-// It is given the leadership and the end of its lease, and answers whether the leader can go on. It never changes the
-// role of the node, and never begins or ends a hand-over.
+// `Holding` is given the leadership and the end of its lease, and answers whether the leader can go on. It never
+// changes the role of the node, and never begins or ends a hand-over.
 #pragma once
 
 #include <cstdint>
@@ -14,7 +15,8 @@
 
 namespace bellwether::protocol {
 
-// Keeps the sessions of one election. It refers to that state, so it is made for one call.
+// Applies the rules to the sessions of one election. It only refers to that election's state, so make one for each
+// call, and do not keep it.
 class Holding {
 public:
     // `leader` is null unless this node leads.
@@ -28,30 +30,36 @@ public:
           service_(service) {}
 
     void join(SessionId id, const SessionJoin& wish, bool is_led);
-    void hear(const SessionEvent& event);  // The session has joined and is not over.
-    // In each step: ends silent sessions, and extends, kills or releases the holder.
+    void hear(const SessionEvent& event);  // Handles news of a session, which must have joined and not ended.
+    // Called in each step. Ends silent sessions. Extends the holder's deadline, kills its processes if the deadline is
+    // near, and frees the token when the deadline has passed.
     void drive(Time lease_until);
-    void extend(Time until);  // There is a holder.
+    void extend(Time until);  // Moves the holder's deadline to `until`. There must be a holder.
 
-    // The rest is for a leader.
+    // Call the remaining public functions only while this node leads.
 
-    void note_win(std::uint16_t shards);  // The count of shards with which the node has campaigned; 0: no shard.
+    // Notes that this node has won. `shards` is the number of shards into which its campaign split the work; 0: the
+    // work is not split.
+    void note_win(std::uint16_t shards);
 
-    // Gives the first session a token as soon as no other process here may act.
+    // `grant` gives the first session a token as soon as no other local process may act.
     enum class Grant : std::uint8_t { none, given, no_token_left };
     [[nodiscard]] Grant grant(Time lease_until);
 
-    // A hand-over is about to let go, so no process of this host may still act. One that does not stop in time
-    // leads on, and has `ignored` the order; or its time runs out; or it is extended until it has stopped.
+    // `stop` asks the holder to stop, because no local process may act once the leader has stepped down. `IfLate` says
+    // what happens to a holder that does not stop in time (17.8).
+    //
+    // With `leads_on`, the holder keeps the leadership, and the result is `ignored`. With `runs_out`, its deadline is
+    // no longer extended. With `is_awaited`, its deadline is extended until it has stopped.
     enum class IfLate : std::uint8_t { leads_on, runs_out, is_awaited };
     enum class Stop : std::uint8_t { done, awaited, ignored };
     [[nodiscard]] Stop stop(Reason reason, IfLate if_late);
 
-    // 17.14. Asks the holder to stop if its long lease is about to end. Returns whether it did: then the leader must
-    // go.
+    // Asks the holder to stop if a long lease is about to end, so that the work can stop in good order before it is
+    // killed. Returns whether it has asked; then the leader must step down (17.14).
     [[nodiscard]] bool stop_in_outage();
 
-    void lose_lease();  // The leadership ends without a hand-over.
+    void lose_lease();  // Tells the holder at once that the leadership has ended without a hand-over (17.11).
 
 private:
     void note_resignation(const Session& session, const SessionResign& resign);
@@ -76,15 +84,16 @@ private:
     ServiceWatch& service_;
 };
 
-// It holds the token of this leadership, and was not told to stop.
+// Whether the holder has the token of this leadership, has not ended, and was not told to stop.
 [[nodiscard]] bool works_on(const Holder& holder, const Leader& leader);
 [[nodiscard]] bool may_be_extended(const Holder& holder, const Leader* leader, Time now);
-// When the holder is asked to stop, unless it is extended by then; never if the lease is short.
+// When `stop_in_outage` asks the holder to stop, unless its deadline is extended by then; `never` if the lease is
+// short.
 [[nodiscard]] Time early_stop(const Holder& holder, const Leader* leader, const Host& host);
 [[nodiscard]] Time next_extension(const Holder& holder, const Host& host);
-// How long a hand-over waits for this session beyond the deadline in `revoke`.
+// How long a hand-over waits for this session beyond the time by which the session was told to stop.
 [[nodiscard]] Duration time_to_give_back(const Session& session, const ElectionSettings& settings, const Host& host);
-// When Holding next has something to do though nothing happens.
+// The next time at which `Holding` has something to do, even if no event comes.
 [[nodiscard]] Time next_session_deadline(const Host& host, const Sessions& sessions, const Leader* leader,
                                          bool agenda_extends);
 

@@ -1,5 +1,8 @@
-// What an operator's pause means to the elections. docs/internals/rules.md, "Pauses". The safety rule is in voter.cpp,
-// and ../jobs/orders.cpp makes and ends a pause.
+// What it means to an election that an operator has paused its work: no host may lead until the work is resumed.
+// voter.cpp withholds the votes, and ../jobs/orders.cpp makes and ends a pause.
+//
+// An owner is a host that leads or has led the work. A session is a local process that waits to lead. Numbers in
+// brackets are rules of docs/internals/rules.md.
 #include <algorithm>
 
 #include "protocol/base/shards.hpp"
@@ -11,7 +14,8 @@ namespace bellwether::protocol {
 
 namespace {
 
-// Workers hear of a resume with their next heartbeat. An election takes much less than this.
+// How long after a resume the status takes a missing leader for normal. Workers (hosts that lead without a vote) learn
+// of the resume only with their next heartbeat. The election itself takes much less time.
 Duration time_to_resume(const Params& params) { return 4s + params.time_to_relay(); }
 
 }  // namespace
@@ -24,7 +28,9 @@ Paused Host::pause_of(const ElectionName& election) const {
     return set && std::ranges::binary_search(copied->paused, *set) ? Paused::if_shard : Paused::no;
 }
 
-// 24.3. One voter that has missed a resume must not stop the work, so others count only if they block each majority.
+// Whether the work is paused, by this host's own records or by the heartbeats of the voters. One voter that has missed
+// a resume must not stop the work. So the heartbeats count only if this host reaches no majority without the voters
+// that show the pause (24.3).
 bool Election::is_paused() const {
     const std::uint16_t count = sessions_.front() != nullptr ? own_count() : service_.shards();
     if (holds_for(host_.pause_of(name_), count)) return true;
@@ -43,14 +49,16 @@ bool Election::is_bound_to_shard() const {
     return is_own ? own_count() != 0 || service_.shards() != 0 : voter_.binding()->shards != 0;
 }
 
-// So that a process can say why it waits. `Jobs` knows more of the pause, and adds that.
+// Tells each waiting session of a pause, a resume, or another cause of its wait, so that its process can log why it
+// does not lead. `Jobs` has the record of the pause, and adds the details to the message (17.17).
 void Election::tell_of_wait() {
     const bool is_so = is_paused();
     const std::vector<SessionId> ignorant = sessions_.note_pause(is_so);
     const bool is_led_elsewhere = !is_leading() && known_leader().node != nobody;
     const std::vector<SessionId> told = tell_wait_causes(context(), sessions_, is_drained(), is_led_elsewhere);
     for (const SessionId session : ignorant) {
-        if (std::ranges::count(told, session) > 0) continue;  // After a resume, it still waits for another cause.
+        // The session has just been told another cause of its wait, so "resumed" would mislead it.
+        if (std::ranges::count(told, session) > 0) continue;
         const auto shard = split_shard_name(name_, own_count());
         const auto is_alone = [](const auto& other) { return other.second.view.remarks.paused == Paused::yes; };
         const bool is_of_set =
@@ -62,7 +70,9 @@ void Election::tell_of_wait() {
     }
 }
 
-// A voter that is still bound has the leader's own word to come, which tells more than that of another voter.
+// Adds the owners that have not confirmed that the paused work has stopped. While this voter still supports the last
+// owner, that owner is always added. Its own report is still to come, and is worth more than what another voter has
+// passed on (24.10).
 void Election::add_unconfirmed_owners(const ElectionName& paused, std::vector<UnconfirmedOwner>& owners) const {
     const auto shard = split_shard_name(name_);
     const bool is_of_set = shard && shard->set == paused.view() && (service_.shards() != 0 || is_bound_to_shard());
@@ -85,8 +95,9 @@ void Election::add_unconfirmed_owners(const ElectionName& paused, std::vector<Un
 
 // --- PauseWatch ---
 
-// A node that this one does not hear may lead for as long as any voter supports it. So may an earlier life of this
-// node.
+// Notes in each step which host owns the work. A node that this one does not hear may lead for as long as any voter
+// supports it, so it counts as an owner. So does an earlier incarnation of this node. Otherwise a pause could report
+// success while their work still runs (24.10).
 void PauseWatch::see(const Host& host, const Others& others, const KnownLeader& leader, bool is_paused) {
     paused_until_ = is_paused ? never : leader.node == nobody ? std::min(paused_until_, host.now) : long_ago;
     if (leader.token != Token{}) return see_owner(host, term_of(leader.token), leader.node, leader.worker);

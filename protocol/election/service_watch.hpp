@@ -1,7 +1,9 @@
 #pragma once
 
-// What the processes of an election are: a service, which may have been stopped cleanly, and one of how many shards.
-// The nodes tell each other, so one that has no process, or has restarted, knows it too. docs/internals/rules.md 16.5.
+// Remembers what kind of work an election has: whether it is a service (work that is meant to run all the time),
+// whether that service was stopped on purpose, and into how many shards the work is split. The nodes tell each other,
+// so that a node without such a process, or one that has restarted, can still report a missing service
+// (docs/internals/rules.md, 16.5).
 
 #include <cstdint>
 
@@ -15,14 +17,15 @@ public:
     [[nodiscard]] Service service() const { return service_; }
     [[nodiscard]] std::uint16_t shards() const { return shards_; }
 
-    // Of a process of this host that leads, or is about to.
+    // Takes the kind of work from a local process that leads, or is about to lead.
     void note(const Session& session) {
         service_ = session.is_service ? Service::wanted : Service::no;
         shards_ = session.shards;
         is_recalled_ = false;
     }
 
-    // From before a restart. Any other node may know better.
+    // Restores the number of shards from before a restart. That number may be out of date, so another node's report
+    // replaces it.
     void recall(std::uint16_t shards) {
         shards_ = shards;
         is_recalled_ = true;
@@ -30,7 +33,8 @@ public:
 
     void note_stop() { service_ = Service::stopped; }
 
-    // The leader knows best, and after it the node that led last.
+    // Takes the kind of work from another node's heartbeat. A leader is always believed. While there is no leader, the
+    // node that led last is believed, and any other node only if this one knows nothing.
     void hear(const ElectionView& view, bool is_led, bool has_led_last) {
         const Remarks& said = view.remarks;
         const bool has_news = (said.service != Service::no || said.shards != 0) && !said.waits_for_count;

@@ -8,7 +8,7 @@ namespace bellwether::protocol {
 
 namespace {
 
-// A session of priority 0 waits and never leads, as a witness does.
+// Whether a session (a local process that wants to lead) may ever get the token. With priority 0 it only waits (17.2).
 bool has_priority(const Session& session) { return session.priority.value > 0; }
 
 }  // namespace

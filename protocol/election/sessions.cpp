@@ -1,5 +1,8 @@
-// Where sessions enter an election: whether a leader has work for one, and what it does if it has none.
-// docs/internals/rules.md, "Sessions". holding has the rules for their tokens and deadlines.
+// Where sessions enter an election: whether a leader has work for one, and what it does if it has none. A session is a
+// local process that wants to lead. holding.cpp has the rules for the tokens and deadlines of sessions.
+//
+// A worker is a host that may lead, but has no vote and no disk. Numbers in brackets are rules of
+// docs/internals/rules.md.
 #include <algorithm>
 
 #include "protocol/election/election.hpp"
@@ -11,13 +14,15 @@ Holding Election::holding() { return {context(), settings_, std::get_if<Leader>(
 
 void Election::join(SessionId id, const SessionJoin& wish) {
     last_event_ = host_.now;
-    if (!has_listeners_) leader_view_.repeat();  // The session may want to know the leader.
+    // The new session may want to know the leader, so the node announces it again now, though no program subscribes.
+    if (!has_listeners_) leader_view_.repeat();
     if (wish.is_lock && host_.is_voter && voter_.is_free()) hear_last_heartbeats();
     holding().join(id, wish, known_leader().node != nobody);
 }
 
-// 19.18. A new election would learn only from the next heartbeats that the voters are free. But the last ones tell that
-// already, because a heartbeat is complete (1.4).
+// Reads the last heartbeat of each peer that this election has not heard yet. Otherwise the new election of a lock
+// would have to wait for the next heartbeats to learn that the voters support no leader. The last ones tell that
+// already: in an election that a heartbeat does not list, its sender supports no node (1.4, 19.18).
 void Election::hear_last_heartbeats() {
     for (const auto& [id, peer] : host_.liveness.peers()) {
         if (others_.find(id) != nullptr || !host_.is_linked(id) || !peer.is_last_believed()) continue;
@@ -32,12 +37,13 @@ void Election::on_session(const SessionEvent& event) {
     holding().hear(event);
 }
 
-// Two cases in which the heartbeats do not show a better host. Neither arises in an election among the nodes
-// themselves.
+// Whether this host should hold back its campaign for a better host that the heartbeats do not show as a candidate.
+// That happens in two cases, both only where sessions lead.
 bool Election::awaits_better_host() const {
-    // Workers do not hear each other, so each waits until the voters name it (21.8).
+    // Workers do not hear each other, so each waits until the voters advise it to campaign (21.8).
     if (host_.is_worker()) return !is_advised();
-    // Processes that start on all hosts at once arrive in any order, and the first one shall not win by that (7.16).
+    // Processes that start on all hosts at once arrive in any order, and the first one shall not win by that. So this
+    // host waits briefly for a healthy voter of higher priority that has no session yet (7.16).
     const Session* first = takes_sessions() ? sessions_.front() : nullptr;
     if (first == nullptr || host_.now >= first->patient_until) return false;
     return std::ranges::any_of(host_.possible_leaders(), [&](NodeId voter) {
@@ -89,15 +95,19 @@ std::string_view Election::reason_to_let_go() const {
     return "";
 }
 
-// The first that stands has the token; without any, leadership goes where one does.
+// A leader's step where sessions lead: grants the token to the first session. If no session may have the token, the
+// leader steps down so that a host with a session can lead (17.10).
 void Election::drive_holding(Leader& leader) {
-    // It has no session for which to lead on if the heir were unable, so it does not ask that one first.
+    // This hand-over does not first ask the successor whether it could win. Even if the answer were no, this leader
+    // would have no work for which to keep the leadership (17.10).
     const auto hand_over = [&](Reason reason) {
         leader.handover = HandOver{.reason = reason, .phase = HandOver::Phase::expiring};
         drive_handover(leader);
     };
     if (!reason_to_let_go().empty()) return hand_over(Reason::session_ended);
-    if (is_paused()) {  // 24.3
+    // An operator has paused the work, so the leader grants no token and steps down. A scheduled job or a lock that has
+    // begun may finish first (24.3).
+    if (is_paused()) {
         if (!runs_job()) hand_over(Reason::drain);
         return;
     }
@@ -125,7 +135,7 @@ Duration Election::handover_time() const {
         if (speaker == nullptr) return time_to_stop(settings_, {});
         return time_to_stop(settings_, speaker->grace) + time_to_give_back(*speaker, settings_, host_);
     }
-    // 17.8, by the word of the leader, if this node hears it.
+    // Another host leads. Its heartbeat says if its work needs longer to stop than the configured timeout (17.8).
     const ElectionView* view = view_of_other_leader();
     return std::max<Duration>(settings_.handover_timeout, view == nullptr ? 0s : view->remarks.handover_s * 1s);
 }

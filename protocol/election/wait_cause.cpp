@@ -1,3 +1,5 @@
+// Finds out why a session (a local process that wants to lead) has to wait, and words the cause for that session
+// (docs/internals/rules.md, 17.17).
 #include "protocol/election/wait_cause.hpp"
 
 #include <cstdint>
@@ -10,7 +12,8 @@ namespace bellwether::protocol {
 
 namespace {
 
-// Voters that start together cannot vote until their quarantine is over, and nothing is wrong with that.
+// Whether to report that this host reaches no majority. Voters that start together cannot vote until their quarantine
+// (a wait after each start) is over. That is normal, so it is not reported.
 bool lacks_majority(const Host& host) {
     return !host.quorum_linked() && !(host.recovery.in_quarantine() && host.quorum_linked_soon());
 }
@@ -22,7 +25,8 @@ WaitCause wait_cause_of_host(const Host& host, bool is_drained) {
     return has_failed(host.condition) ? WaitCause::host_unfit : WaitCause::none;
 }
 
-// All shards of a set get the same words, so that their process can log them once.
+// The message that tells a session why it waits. Work that is split into shards has one session for each shard. They
+// all get the same words, so that their process can log the cause once.
 session::Pending pending_for(const ElectionName& election, const Host& host, const Session& session) {
     const auto shard = split_shard_name(election, session.shards);
     const std::string work = shard ? std::string{shard->set} : election.str();
@@ -44,10 +48,12 @@ session::Pending pending_for(const ElectionName& election, const Host& host, con
 std::vector<SessionId> tell_wait_causes(const Context& context, Sessions& sessions, bool is_drained,
                                         bool is_led_elsewhere) {
     Host& host = context.host;
-    // Only the next session hears when a lock is free. So a busy lock sends no line to the others at each hand-over.
+    // The session that gets a free lock next; null while the lock is taken. Only this session is told that the lock is
+    // free. Otherwise a busy lock would send a message to every waiting session at each hand-over.
     const Session* next = is_led_elsewhere || sessions.holder() != nullptr ? nullptr : sessions.front();
     const WaitCause of_host = wait_cause_of_host(host, is_drained);
-    // Thousands of sessions may wait, and nearly all have the count of the one before, so its rival is looked up once.
+    // Whether the work is led with another number of shards is looked up only when the number differs from that of the
+    // previous session. Thousands of sessions may wait, and nearly all have the same number.
     std::optional<std::uint16_t> count;
     bool has_rival = false;
     const auto cause_of = [&](const Session& session) {

@@ -1,4 +1,4 @@
-// Tells the processes that wait in an election what is wrong, so that each can say why it does not lead.
+// Tells the sessions (the local processes that want to lead) what keeps them waiting, so that each can log the cause.
 #pragma once
 
 #include <vector>
@@ -8,9 +8,9 @@
 
 namespace bellwether::protocol {
 
-// Sends `pending` to each waiting session whose cause has begun, changed or ended. A session behind a healthy leader
-// gets none, unless it asks for a lock over HTTP. pause.cpp tells of a pause, and `Jobs` explains the wait of a
-// scheduled job. Returns those that were told.
+// Sends `pending` to each waiting session whose cause has begun, changed or ended, and returns those sessions. A
+// session that only waits behind a healthy leader gets no message, unless it asks for a lock over HTTP. Two causes are
+// told elsewhere: an operator's pause in pause.cpp, and the wait of a scheduled job in `Jobs`.
 std::vector<SessionId> tell_wait_causes(const Context& context, Sessions& sessions, bool is_drained,
                                         bool is_led_elsewhere);
 
