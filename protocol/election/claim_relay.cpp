@@ -1,3 +1,6 @@
+// Workers are hosts that may lead but have no vote, and only voters hear them. So a voter relays in its own heartbeats
+// the claim ("I lead") of the worker that it supports, and later that the worker has let go (stepped down). A life is
+// one incarnation of a worker (docs/internals/rules.md, 21.11).
 #include "protocol/election/claim_relay.hpp"
 
 #include <algorithm>
@@ -27,8 +30,9 @@ WorkerNews ClaimRelay::hear(const Life& life, const ElectionView& view, Instance
     return is_new ? WorkerNews::new_claim : WorkerNews::same_claim;
 }
 
-// A claim is relayed while this voter shows its support, which alone tells the life. A letting go is relayed until
-// there is another leader.
+// Ends a relay that is out of date. A claim is relayed only while this voter's heartbeat shows its support for the
+// worker, because only that field tells the other nodes which life leads. A letting go is relayed until a later term
+// has a leader.
 void ClaimRelay::drop_if_old(Instance shown_support, Token highest_claim) {
     const bool is_old = said_.has_let_go ? term_of(said_.token) < term_of(highest_claim)
                                          : shown_support != Instance{worker_id, claimant_};
@@ -46,7 +50,8 @@ WorkerNews relayed_news(const Host& host, const ElectionView& view, const Electi
     return view.supports == host.self ? WorkerNews::none : WorkerNews::new_claim;
 }
 
-// One voter that has heard the worker let go outweighs those that have not yet.
+// The worker with the highest relayed claim. If one voter has heard that worker let go, the worker no longer counts,
+// because the voters that still relay its claim are only behind.
 KnownLeader leading_worker(const Host& host, const Others& others, const WorkerRemarks& own, Incarnation claimant,
                            Token highest_claim) {
     KnownLeader best;

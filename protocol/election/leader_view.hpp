@@ -1,5 +1,7 @@
-// What local processes are told of the leader of an election. docs/internals/rules.md, "For announcements only": none
-// of this counts for a vote or a lease.
+// What local processes are told about the leader of an election. Nothing here counts for a vote or a lease.
+//
+// A claim is a heartbeat whose sender says that it leads, with its fencing token. A worker is a host that may lead, but
+// has no vote and no disk. Numbers in brackets are rules of docs/internals/rules.md.
 #pragma once
 
 #include <cstdint>
@@ -17,30 +19,33 @@ struct KnownLeader {
     Token token{};
     Reason reason{};
     std::uint32_t metadata_version{};
-    // Of a worker:
-    std::string worker{};  // Its name.
+    // The next three fields are set only if the leader is a worker.
+    std::string worker{};  // The worker's name.
     Incarnation life{};
-    NodeId told_by{};  // A voter that supports it, and has its metadata.
+    NodeId told_by{};  // A voter that supports the worker, and can be asked for the worker's metadata.
 
     [[nodiscard]] NodeId source() const { return told_by == nobody ? node : told_by; }
 };
 
-// A node that this one does not hear, while voters that it hears go on supporting that node (16.7).
+// A node that this one does not hear, while voters that it does hear go on supporting that node. The work then probably
+// has a leader, so the status reports no outage (16.7).
 struct UnheardLeader {
     NodeId node{};
     std::vector<NodeId> supporters{};
-    Term voted{};  // The lowest term that they have reached.
+    Term voted{};  // The lowest term in which one of the supporters has last voted.
 };
 [[nodiscard]] UnheardLeader unheard_leader(const Host& host, const Others& others);
 
-// Which of the last leaders have said that their work has stopped, and when the work was last paused. Only operators
-// go by it (24.10). pause.cpp has its functions.
+// Remembers which of the last leaders have said that their work has stopped, and when the work was last paused. An
+// operator's pause succeeds only if they all have said so. No election depends on this class, whose functions are in
+// pause.cpp (24.10).
 class PauseWatch {
 public:
-    // Of two words on one leadership, the later one in this list counts.
+    // What a leader has said about its work when it stepped down. If two reports on one leadership differ, the later
+    // value in this list counts, so a doubt outweighs `stopped`.
     enum class Word : std::uint8_t { none, stopped, may_run };
     struct Owner {
-        Term term{};  // 0: there is none.
+        Term term{};  // The term of this leadership; 0: the entry is empty.
         std::string host{};
         Time led_until = never;
         Word word{};
@@ -50,8 +55,10 @@ public:
     void hear_letting_go(Term term, Reason reason, bool ran_on);
 
     [[nodiscard]] const Owner& last() const { return last_; }
-    [[nodiscard]] const Owner& earlier() const { return earlier_; }  // The newest one that had not said `stopped`.
-    [[nodiscard]] bool is_resuming(const Host& host, Time now) const;  // A pause has just ended, and no host has led.
+    // The newest leader before `last()` that had not said `stopped` when the next one came.
+    [[nodiscard]] const Owner& earlier() const { return earlier_; }
+    // Whether a pause has just ended, and no host has led since.
+    [[nodiscard]] bool is_resuming(const Host& host, Time now) const;
 
 private:
     void see_owner(const Host& host, Term term, NodeId node, const std::string& worker);
@@ -67,23 +74,27 @@ public:
 
     [[nodiscard]] std::uint64_t last_seq() const { return seq_; }
     [[nodiscard]] std::uint64_t leader_changes() const { return leader_changes_; }
-    [[nodiscard]] NodeId last_leader() const { return last_leader_; }  // The one before the present or absent one.
+    // The present leader, or the most recent one while there is none.
+    [[nodiscard]] NodeId last_leader() const { return last_leader_; }
     [[nodiscard]] bool has_led_last(const Host& host) const {
         return last_leader_ == host.self.node && (!host.is_worker() || last_life_ == host.self.incarnation);
     }
     [[nodiscard]] Reason why_no_leader() const { return why_no_leader_; }
-    // `interval`: between two announcements of the same.
+    // When an announcement or a request for metadata is next due. An unchanged announcement repeats after `interval`.
     [[nodiscard]] Time next_deadline(Time now, Duration interval) const;
 
     [[nodiscard]] Token highest_claim() const { return highest_claim_; }
     void note_claim(Token token) {
-        if (token > highest_claim_) lack_since_ = never;  // That leader may have let go before this node could see it.
+        // A new claim restarts the time without a leader, even if that leader has stepped down before this node could
+        // announce it.
+        if (token > highest_claim_) lack_since_ = never;
         highest_claim_ = std::max(highest_claim_, token);
     }
     void note_parting(Reason why) { why_leader_left_ = why; }
-    void recall_campaign(Term term) { told_term_ = term; }  // The last life of this node has logged that term.
+    // After a restart: the daemon has logged `term` before, and the term in the log must not fall (16.8).
+    void recall_campaign(Term term) { told_term_ = term; }
 
-    // Whether a host wants to lead, and no leader is known. Only the status goes by that.
+    // Measures for how long a host has wanted to lead while no leader is known. Only the status uses that time.
     void note_lack(Time now, bool lacks_leader) { lack_since_ = lacks_leader ? std::min(lack_since_, now) : never; }
     [[nodiscard]] std::optional<Duration> without_leader_for(Time now) const {
         return lack_since_ == never ? std::nullopt : std::optional{now - lack_since_};
@@ -92,13 +103,15 @@ public:
     [[nodiscard]] PauseWatch& pauses() { return pauses_; }
     [[nodiscard]] const PauseWatch& pauses() const { return pauses_; }
 
-    // The one that other nodes tell of.
+    // The leader according to the heartbeats of the other nodes: the sender of the highest claim, or else the node that
+    // a majority supports (16.1, 16.2).
     [[nodiscard]] KnownLeader heard_of(const Host& host, const Others& others) const;
 
     struct Own {
         RoleName role{};
         Term term{};
-        const std::vector<std::uint8_t>* metadata{};  // If this node leads, or supports the worker that does.
+        // The leader's metadata, if this node leads or supports the worker that leads.
+        const std::vector<std::uint8_t>* metadata{};
     };
     // The next announcement, if one is due: on each change, and after `interval`.
     [[nodiscard]] std::optional<Announcement> next(const Context& context, const KnownLeader& leader, const Own& own,
@@ -106,9 +119,10 @@ public:
     void announce(const Context& context, Announcement said, std::uint16_t shards = 0, bool is_paused = false,
                   const UnheardLeader& unheard = {});
     [[nodiscard]] bool has_announced_leader() const { return announced_ && announced_->leader_id != nobody; }
-    void repeat() { announced_at_ = long_ago; }  // In this step.
+    // Makes the announcement due in this step, even if nothing has changed.
+    void repeat() { announced_at_ = long_ago; }
 
-    void on_response(const Response& response);  // The metadata that a leader was asked for.
+    void on_response(const Response& response);  // Takes the answer to this node's request for the leader's metadata.
 
 private:
     [[nodiscard]] static NodeId supported_by_quorum(const Host& host, const Others& others);
@@ -119,31 +133,35 @@ private:
     void fetch_metadata(const Context& context, const KnownLeader& leader);
     void tell_change(const Context& context, const KnownLeader& leader, const Own& own, Reason reason);
 
-    // What the leader says of itself, fetched from its node.
+    // The metadata that the leader publishes about itself, and the state of the request that fetches it.
     struct Metadata {
         NodeId node{};
         std::uint32_t version{};
         std::vector<std::uint8_t> bytes{};
-        std::uint64_t asked{};  // The request under way; 0: none.
+        std::uint64_t asked{};  // The number of the request that is under way; 0: none is.
         NodeId asked_node{};
         std::uint32_t asked_version{};
         Time asked_at = long_ago;
-        Time awaited_until = long_ago;  // So long the announcement of that leader waits for the answer (16.6).
+        // Until then the announcement of a new leader waits for its metadata, so that subscribers get both
+        // together (16.6).
+        Time awaited_until = long_ago;
 
-        // It is asked again, once a second, until it answers.
+        // When to repeat the request. The node asks once a second until an answer comes.
         [[nodiscard]] Time next_request() const { return asked != 0 ? asked_at + idle_announcement : never; }
     };
 
-    Token highest_claim_{};  // Ever heard, or made.
+    Token highest_claim_{};  // The highest token of any claim that this node has heard or made.
     NodeId last_leader_{};
-    Incarnation last_life_{};  // If that is a worker.
-    std::optional<Reason> why_leader_left_;  // If it said so.
+    Incarnation last_life_{};  // The incarnation of `last_leader_`, if that is a worker.
+    // The reason that the last leader gave when it stepped down, if it gave one.
+    std::optional<Reason> why_leader_left_;
     Reason why_no_leader_ = Reason::unknown;
     Metadata fetched_;
     std::uint64_t seq_;
     Time announced_at_ = long_ago;
     std::optional<Announcement> announced_;
-    RoleName told_role_ = RoleName::follower;  // By the last RoleChange, like the next three.
+    // This field and the next three are what the last `RoleChange` has reported, so that only a change is logged.
+    RoleName told_role_ = RoleName::follower;
     Term told_term_{};
     NodeId told_leader_{};
     Token told_token_{};

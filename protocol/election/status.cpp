@@ -1,4 +1,8 @@
-// What is said of this election: to local processes, and to people.
+// What this node reports about one election: announcements to local processes, remarks (flags) in its heartbeats, and
+// the status for operators.
+//
+// A session is a local process that wants to lead. A worker is a host that may lead, but has no vote and no disk.
+// Numbers in brackets are rules of docs/internals/rules.md.
 #include <algorithm>
 #include <functional>
 #include <string>
@@ -16,7 +20,9 @@ namespace bellwether::protocol {
 
 namespace {
 
-// 24.2. They were not bound to the leader when they got the pause, or have restarted since.
+// The voters that do not support the present leader because an operator has paused its work. A voter with a pause keeps
+// supporting a leader, but does not begin to. These voters did not support the leader when they got the pause, or have
+// restarted since (24.2).
 std::vector<NodeId> withholding_voters(const Host& host, const Others& others, const ElectionStatus& election) {
     std::vector<NodeId> voters = election.leader == nobody ? std::vector<NodeId>{} : host.listed_voters();
     std::erase_if(voters, [&](NodeId voter) {
@@ -49,7 +55,9 @@ std::string Election::name_of(const KnownLeader& leader) const {
     return leader.worker.empty() ? host_.name_of(leader.node) : leader.worker;
 }
 
-// A token goes only with the metadata of its own holder. Before a win, the session that would lead speaks.
+// The version of the metadata that this node publishes. A leader publishes that of the session which was granted its
+// token, so that a token never appears with another session's metadata. Before a win, the session that would lead
+// provides it. If the session has none, the node's own metadata counts (17.12).
 std::uint32_t Election::own_metadata_version() const {
     if (const auto* leader = std::get_if<Leader>(&role_)) {
         return leader->metadata.empty() ? host_.own_metadata_version() : leader->metadata_version;
@@ -68,7 +76,7 @@ const std::vector<std::uint8_t>* Election::own_metadata(std::uint32_t version) c
     return host_.configured_metadata(host_.self.node, version);
 }
 
-// On every change, and again after announcement_interval().
+// Tells local processes which node leads: at each change, and again after `announcement_interval()`.
 void Election::announce() {
     const KnownLeader known = known_leader();
     const bool is_work_paused = is_paused();
@@ -92,14 +100,17 @@ void Election::announce() {
         return;
     }
     if (auto* leader = std::get_if<Leader>(&role_)) {
-        // A new deadline needs a subscriber on this host and, in an election of sessions, a session that acts.
+        // The leader announces a new deadline only if a local program subscribes, no hand-over waits for the last
+        // deadline, and, where sessions lead, one of them acts. A needless deadline would only delay the next
+        // hand-over (10.2, 11.3).
         const bool is_expiring = leader->handover && leader->handover->phase == HandOver::Phase::expiring;
         const Holder* holder = sessions_.holder();
         const bool acts = !takes_sessions() || (holder != nullptr && works_on(*holder, *leader));
         const Time horizon = host_.now + 3 * host_.params().heartbeat;
         if (has_listeners_ && !is_expiring && acts) {
-            // Never beyond the lease: no local announcement of leadership outlives what backs it.
-            // A worker's heartbeat interval can shrink, while a process still goes by the longer deadline (10.2).
+            // A deadline never lies beyond the lease, or a process could act beside the next leader. Nor does the
+            // remembered deadline move back when a worker's heartbeat interval shrinks, because a process may still go
+            // by the longer one (10.2).
             leader->valid_until = std::min(lease_until(), std::max(leader->valid_until, horizon));
             leader->is_hidden = false;
             leader->shown_until.reset();
@@ -170,7 +181,8 @@ std::string Election::hindrance() const {
                           : "too many voters still wait for the last lease to end";
 }
 
-// Those that are eligible come first, then those that soon are, and then those that lead only if no other one does.
+// The nodes that could lead, for the status. The eligible ones come first, then those that will soon be eligible, and
+// then those that lead only if no other node does.
 std::vector<NodeId> Election::candidates(Time now) const {
     std::vector<std::pair<Eligible, Rank>> all = others_.candidates(host_, !takes_sessions(), now);
     if (eligibility(/*as_last_resort=*/true).eligible != Eligible::no) {
@@ -189,13 +201,16 @@ bool Election::keeps_service_from_its_name() const {
     return service_.shards() != 0 && sessions_.has_waiting_service_without_shards() && known_leader().node != nobody;
 }
 
-// An election of the file is never forgotten, but after as long its service is.
+// Whether the work is a service that is meant to run. That is forgotten after an idle hour without a session, even in a
+// configured election, which itself is never forgotten. Otherwise the status would miss a removed service for
+// ever (16.5).
 Service Election::service() const {
     return sessions_.empty() && host_.now >= forgotten_from() ? Service::no : service_.service();
 }
 
-// 19.17. Such a wait is a part of planned maintenance, which also stops and starts the daemon. So no host shall report
-// that a leader is missing.
+// Whether only locks wait here, and only because an operator has drained this host. Such a wait is a part of planned
+// maintenance, so no host shall report a missing leader. Maintenance also restarts the daemon, so a majority that is
+// still starting is enough (19.17).
 bool Election::lock_awaits_undrain() const {
     if (!is_drained() || !sessions_.has_only_waiting_locks() || sessions_.failing() != nullptr) return false;
     if (settings_.required || service() != Service::no || rank().priority == Priority{}) return false;
@@ -215,7 +230,8 @@ Remarks Election::remarks() const {
                 .paused = host_.pause_of(name_),
                 .keeps_failing = first != nullptr && sessions_.repeated_failure() != Token{},
                 .holds_lock = sessions_.were_last_for_lock() && (is_leading() || !sessions_.empty())};
-    // A voter that relays the claim of a worker speaks for that worker, which other nodes may hear later or never.
+    // A voter that supports a worker repeats whether that worker holds a lock, because the other nodes may hear the
+    // worker later or never.
     if (const ElectionView* of_worker = is_bound_to(worker_id) && own.shards == 0 ? view_of_other_leader() : nullptr)
         own.holds_lock = of_worker->remarks.holds_lock;
     if (is_leading() && handover_time() > settings_.handover_timeout) {
@@ -238,12 +254,13 @@ Remarks Election::remarks() const {
     return own;
 }
 
-// The own ones, and those of the nodes that are heard.
+// Adds to the status the remarks of this node, and those of each node that it hears.
 void Election::add_remarks(ElectionStatus& status, Time now) const {
     const auto add = [&](NodeId node, const Remarks& said) {
         if (said.fallen_from > std::max(status.token, status.fallen_from)) status.fallen_from = said.fallen_from;
         if (said.stands_back) status.standing_back.push_back(node);
-        // An observer gets the record of a pause only after some seconds.
+        // An observer (a node that neither votes nor leads) gets the record of a pause only after some seconds, so it
+        // also believes the remarks of other nodes.
         status.is_paused |= !host_.is_voter && !host_.is_worker() && holds_for(said.paused, status.shards);
         if (node != status.leader) return;
         status.waiting_node = said.waiting;
@@ -321,7 +338,7 @@ ElectionStatus Election::status(Time now) const {
     status.waits_for_count = remarks().waits_for_count;
     if (const Session* failing = sessions_.failing()) status.job_condition = failing->condition;
     add_remarks(status, now);
-    if (status.is_paused) {  // No host may lead.
+    if (status.is_paused) {  // No host may lead paused work, so the status lists no candidates.
         status.candidates.clear();
         status.ready_workers = 0;
         status.withholding = withholding_voters(host_, others_, status);

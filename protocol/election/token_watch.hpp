@@ -1,5 +1,5 @@
-// Notices a leader whose token is below one that this node knew before: a majority has lost its state, or a clock is
-// out of its bound. docs/internals/rules.md 16.3.
+// Notices a leader whose fencing token is below one that this node knew before. Tokens must only rise, so a majority
+// has then lost its state, or a clock runs too fast or too slow (docs/internals/rules.md, 16.3).
 #pragma once
 
 #include "protocol/election/others.hpp"
@@ -8,13 +8,15 @@ namespace bellwether::protocol {
 
 class TokenWatch {
 public:
-    // `last_sent` is what this node has sent last.
+    // Remembers the highest token. `last_sent` is the time of this node's last message, and marks when it learnt the
+    // token.
     void note(Token token, Sent last_sent);
 
-    // The highest token, if a leader has a lower term; else 0. A claim that was only delayed does not count: its
-    // heartbeat must echo something that this node sent when it knew the higher one.
+    // The highest known token, if a node now leads a lower term; else 0. A heartbeat that was only delayed must raise
+    // no alarm, so that leader must have acknowledged a message that this node sent after it learnt the higher token.
     [[nodiscard]] Token fallen_from(const Host& host, const Others& others) const;
-    // An echo could make it so.
+    // Whether a node says that it leads a lower term, so that its next acknowledgement could make `fallen_from` report
+    // it.
     [[nodiscard]] bool may_have_fallen(const Host& host, const Others& others) const;
 
 private:

@@ -1,3 +1,9 @@
+// Workers are hosts that may lead but have no vote. They do not hear each other, so each voter advises one of them to
+// campaign. A node is a host of the configuration, and a life is one incarnation of a worker. A voter is free while it
+// supports no candidate or leader.
+//
+// Work may be split into a set of shards, each with its own election. Each voter then keeps a plan of which worker
+// should own which shard. Numbers in brackets are rules of docs/internals/rules.md.
 #include "protocol/election/worker_advice.hpp"
 
 #include <algorithm>
@@ -8,8 +14,9 @@ namespace bellwether::protocol {
 
 namespace {
 
-// 19.19. If one of the workers that are as eligible as `best` wants a lock, they take turns in the order of their
-// lives.
+// The worker to advise, normally `best`. But if a worker of the same eligibility and priority wants a lock, these
+// workers take turns: the next lower life after `last_turn` goes next, or else the highest. Otherwise the best worker
+// would get a busy lock every time (19.19).
 Incarnation next_in_turn(const Reception::Queue& queue, const Applicant& best, Incarnation last_turn) {
     bool is_lock = false;
     std::pair<bool, Incarnation> next{};
@@ -58,7 +65,8 @@ void Adviser::note_ready_worker(Eligible own) {
     if (planned.is_trial && said_.ready > Priority{}) said_.ready = std::max(said_.ready, planned.priority);
 }
 
-// The advised worker hears of it as soon as this voter is free. All others learn it with their next answer.
+// Chooses the worker to advise. If this voter is free, it tells that worker at once, so that the election is not
+// delayed. The other workers learn the advice from the answer to their next heartbeat.
 void Adviser::advise(const Own& own, bool has_shown_free) {
     Reception& reception = *context_.host.reception;
     const Incarnation advised = worker_to_advise(own);
@@ -73,17 +81,21 @@ void Adviser::advise(const Own& own, bool has_shown_free) {
     said_.advised = advised;
 }
 
-// 21.8 and 22.4. A node goes first if it outranks that worker, or if the worker leads only as a last resort.
+// The worker that should lead next; 0 if none should. The voter advises no worker if an eligible node outranks the best
+// one, or if that worker would lead only as a last resort while a node is eligible (21.8, 22.4).
 Incarnation Adviser::worker_to_advise(const Own& own) const {
     const Host& host = context_.host;
     const Reception::Queue& queue = host.reception->queue(context_.election);
     if (queue.empty() || !host.serves_workers() || !host.votes() || !facts_.takes_sessions) return {};
     if (said_.heir != Incarnation{} && named_worker() == said_.heir) {
-        return is_free() ? said_.heir : Incarnation{};  // 21.16
+        // An operator has named this worker as the successor, so the voter advises no other (21.16).
+        return is_free() ? said_.heir : Incarnation{};
     }
     ShardAdvice best = host.reception->spreads.advice(context_.election);
     if (best.owner != Incarnation{} && is_bound_to(best.owner)) {
-        // Once the owner had let go, this voter would keep the shard from that worker. So it orders no such move.
+        // Advice during the owner's leadership asks for a move of the shard. If the workers keep failing and a node can
+        // lead, this voter would keep the freed shard from the target. The owner would stop in vain, so the voter asks
+        // for no move (22.4).
         return best.is_suspect && can_node_lead(own.eligible) ? Incarnation{} : best.life;
     }
     if (!is_free() || host.now < own.heir_wait_until || keeps_workers_from_shard(own.eligible)) return {};
@@ -98,7 +110,9 @@ Incarnation Adviser::worker_to_advise(const Own& own) const {
     return goes_first || facts_.others.better_ranked(host, of_worker) > 0 ? Incarnation{} : best.life;
 }
 
-// 22.1, 22.5 and 25.4. Workers in a crash loop, or on which the set fails, get the shard only if no node can take it.
+// Whether this voter gives the shard to no worker for now. A new set first waits for more workers, so that the first
+// one does not get all shards. Workers in a crash loop, or on which the work fails, get the shard only if no node can
+// take it (22.1, 22.5, 25.4).
 bool Adviser::keeps_workers_from_shard(Eligible own) const {
     const Host& host = context_.host;
     const ShardAdvice planned = host.reception->spreads.advice(context_.election);
@@ -144,7 +158,8 @@ Priority best_ready_priority(const Host& host, const Others& others, bool is_lea
     Priority ready{};
     for (const auto& [id, node] : others.all()) {
         if (host.is_silent(id)) continue;
-        // A voter that does not support this worker may count it among those that wait.
+        // A voter that does not support this leading worker may count it among the waiting ones. The worker ignores
+        // that voter's report, or it might hand over to itself.
         const bool may_mean_self = host.is_worker() && is_leading && node.view.supports != host.self;
         const Priority theirs = node.view.remarks.workers.ready;
         if (theirs > ready && !may_mean_self && host.liveness.hears({id, node.incarnation}, host.now)) ready = theirs;
@@ -154,7 +169,9 @@ Priority best_ready_priority(const Host& host, const Others& others, bool is_lea
 
 // --- On a worker ---
 
-// 21.8. The voters may hear different workers, and so differ. Then the first one that gives advice decides.
+// Whether the voters advise this worker to campaign. The voters may hear different workers, and so give different
+// advice. The first free voter of the list that gives any advice decides, so that two workers do not split the
+// votes (21.8).
 bool is_advised_to_campaign(const Host& host, const Others& others) {
     for (const NodeId voter : host.listed_voters()) {
         if (host.is_silent(voter)) continue;
@@ -165,7 +182,8 @@ bool is_advised_to_campaign(const Host& host, const Others& others) {
     return false;
 }
 
-// 22.4. Two plans may move different shards, so only one counts: that of the first voter that supports this leader.
+// Whether this worker should give up its shard for another worker. The plans of two voters may move different shards,
+// and to follow both would stop too much work. So only the first voter that supports this worker counts (22.4).
 bool is_advised_to_let_go(const Host& host, const Others& others) {
     if (!others.is_able(host, worker_id) || others.is_paused(worker_id, host.now)) return false;
     for (const NodeId voter : host.listed_voters()) {
@@ -177,7 +195,9 @@ bool is_advised_to_let_go(const Host& host, const Others& others) {
     return false;
 }
 
-// 22.4. The plans of the voters may differ, and that of the first one counts.
+// How long a worker waits before it campaigns for a shard. The plans of the voters may differ, and that of the first
+// voter counts. If that voter is not free yet, its advice is still to come, so the worker waits one campaign
+// timeout (22.4).
 Duration wait_for_first_voter(const Host& host, const Others& others) {
     const NodeId first = host.first_voter();
     return first != nobody && !others.shows_free(host, first) ? host.campaign_timeout() : Duration{};
@@ -193,7 +213,8 @@ AdvisedCampaign advised_campaign(const Host& host, const Others& others, Reason 
         if (said.advised != host.self.incarnation) continue;
         hold = std::max<Duration>(hold, node.view.hold_ms * 1ms);
         is_named |= said.heir == host.self.incarnation;
-        if (node.view.heir == worker_id) why_named = node.view.reason;  // This voter has led.
+        // This voter was the leader that handed over, so it knows the reason.
+        if (node.view.heir == worker_id) why_named = node.view.reason;
     }
     return {is_named ? why_named : reason, hold};
 }

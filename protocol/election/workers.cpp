@@ -1,6 +1,10 @@
-// Where workers enter an election: what a voter hears of them, and what a worker does differently from a node.
-// docs/internals/rules.md, "Workers". worker_advice chooses a worker, and claim_relay tells which one leads. The vote
-// itself is judged as any other, in voter.cpp.
+// Where workers enter an election: what a voter hears of them, and what a worker does differently from a node. A worker
+// is a host that may lead, but has no vote and no disk. Only voters hear it, so they advise it when to campaign
+// (worker_advice.hpp), and relay to all hosts that it leads (claim_relay.hpp). voter.cpp judges its vote requests like
+// any other.
+//
+// To let go is to step down as leader or candidate. The heir is the successor that a leader has chosen. Numbers in
+// brackets are rules of docs/internals/rules.md.
 #include <algorithm>
 
 #include "protocol/election/claim_relay.hpp"
@@ -19,7 +23,8 @@ Adviser Election::adviser() {
 void Election::hear_worker(const Life& life, const ElectionView& view) {
     const Heartbeat& news = life.peer.last;
     highest_term_ = std::max(highest_term_, view.term);
-    // A worker lists a lock for a while after its release. That must not keep the name from being forgotten (13.4).
+    // A worker still lists the election of a lock for a while after the lock's release. That must not count as
+    // activity, or the voter could not forget the election to make room for others (13.4).
     const bool is_left_over = view.stands == Stands::none && view.eligible == Eligible::no && voter_.is_free() &&
                               service_.service() == Service::no;
     if (!is_left_over) last_event_ = host_.now;
@@ -39,7 +44,9 @@ void Election::hear_worker(const Life& life, const ElectionView& view) {
         inherit_hold(view);
         service_.hear(view, true, true);
     } else if (view.remarks.shards != 0 && known_leader().node == nobody) {
-        service_.hear(view, false, false);  // A new set is one row of the status from the start.
+        // The voter notes the number of shards even before any worker leads, so that the status shows new split work as
+        // one row from the start.
+        service_.hear(view, false, false);
     }
 }
 
@@ -54,7 +61,8 @@ bool Election::hear_worker_again(const Life& life, const ElectionView& view) con
     return relayed_.token == claim_of(view) && (view.term <= voter_.term() || !host_.votes());
 }
 
-// A service has not failed if the last worker that runs it is shut down.
+// The leading worker has let go. If its daemon is being shut down on purpose, its service counts as stopped, so that
+// the status reports no failure (16.5).
 void Election::hear_departure_of_worker(const Life& life, const ElectionView& view) {
     leader_view_.pauses().hear_letting_go(term_of(relayed_.token), view.reason, relayed_.ran_on);
     if (term_of(relayed_.token) < term_of(leader_view_.highest_claim())) return;
@@ -73,7 +81,8 @@ void Election::hear_departure_of_worker(const Life& life, const ElectionView& vi
     }
 }
 
-// 21.16. Only a worker that follows an order chooses its successor.
+// Makes this node wait for the heir that a worker names, or campaign if it is that heir. A worker chooses its successor
+// only when an operator has ordered a transfer, so any other heir is ignored (21.16).
 void Election::hear_heir_of_worker(const ElectionView& view) {
     if (view.reason != Reason::transfer || view.heir == nobody) return;
     if (host_.means_workers(view.heir)) {
@@ -87,13 +96,15 @@ void Election::hear_heir_of_worker(const ElectionView& view) {
         decide(
             {.rule = Rule::heir_wait, .peer = worker_id, .span = host_.params().time_to_relay(), .other = view.heir});
     }
-    // The heir's request was faster than this heartbeat.
+    // The heir's vote request may have arrived before this heartbeat, and was then refused. The voter judges that
+    // request again now, or the heir would lack this vote (11.6).
     if (const auto early = voter_.take_early_question(view.heir, others_)) on_request(early->request, early->route);
 }
 
 // --- On every node ---
 
-// In each step, before the rules that choose a leader. To those, all workers that wait are one more node (21.14).
+// Called in each step, before the rules that choose a leader. Those rules see all waiting workers as one more node,
+// with the best priority among them (21.14).
 void Election::look_at_workers() {
     if (host_.reception != nullptr) {
         ClaimRelay{relayed_, claimant_}.drop_if_old(voter_.shown_support(host_), leader_view_.highest_claim());
@@ -104,7 +115,7 @@ void Election::look_at_workers() {
     if (has_any && host_.means_workers(worker_id)) others_.note_workers(ready, host_.now);
 }
 
-// In each step, after the rules that choose a leader.
+// Called in each step after the rules that choose a leader, so that the advice fits what those rules have decided.
 void Election::advise_workers() {
     relayed_.heir = departure_ ? departure_->requester.named_life : adviser().named_worker();
     if (host_.reception == nullptr) return;
@@ -117,16 +128,20 @@ void Election::hear_relay(const ElectionView& view, const ElectionView& before) 
     const WorkerRemarks& said = view.remarks.workers;
     if (relays_claim(view)) last_event_ = host_.now;
     const bool is_called = host_.is_worker() && said.advised == host_.self.incarnation && view != before;
-    if (is_called) host_.publish_within(host_.params().publish_patience());  // The answers tell which voters are free.
+    // A worker that is advised to campaign sends a heartbeat soon, because only the answers tell it which voters are
+    // free to vote (21.3).
+    if (is_called) host_.publish_within(host_.params().publish_patience());
     const WorkerNews heard = relayed_news(host_, view, before);
     if (heard == WorkerNews::letting_go) {
         leader_view_.pauses().hear_letting_go(term_of(said.token), said.reason, said.ran_on);
-        // A worker that waits gets few answers, so it may hear of a brief leader only when that one has let go.
+        // A waiting worker seldom hears from the voters, so it may learn of a brief leader only when that leader has
+        // let go. That news ends the worker's waits, as news of a present leader would (19.19).
         if (term_of(said.token) > term_of(leader_view_.highest_claim())) note_leader();
         leader_view_.note_claim(said.token);
         if (term_of(said.token) != term_of(leader_view_.highest_claim())) return;
         leader_view_.note_parting(said.reason);
-        // 21.16, for a node that does not hear that worker itself.
+        // The worker has let go for an operator's transfer. A node that does not hear that worker itself must also hold
+        // back its campaign, or it might win in place of the heir (21.16).
         const bool has_successor =
             said.reason == Reason::transfer && relayed_.token != said.token && !host_.is_worker();
         if (has_successor) heir_wait_until_ = host_.now + host_.params().time_to_relay();
@@ -151,7 +166,8 @@ const std::vector<std::uint8_t>* Election::metadata_of_worker(std::uint32_t vers
 
 // --- On a worker ---
 
-// Voters choose among the workers, so they have to know of one that would lead as a last resort, too.
+// This worker's part of its heartbeat about the election. The voters choose among the workers, so they must also know
+// of one that would lead only if no other host did. Such a worker shows `soon` in place of `no` (11.16, 21.8).
 ElectionView Election::shown_by_worker() const {
     ElectionView view = shown();
     if (view.eligible == Eligible::no && eligibility(/*as_last_resort=*/true).eligible == Eligible::yes) {
@@ -159,14 +175,17 @@ ElectionView Election::shown_by_worker() const {
     }
     if (is_paused()) view.eligible = Eligible::no;
     view.remarks.fallen_from = {};
-    view.hold_ms = (view.hold_ms + 999) / 1000 * 1000;  // 21.17
+    // The time without preemption is rounded up to whole seconds. So this entry changes only once a second, and most
+    // heartbeats can leave it out (21.2, 21.17).
+    view.hold_ms = (view.hold_ms + 999) / 1000 * 1000;
     if (!is_leading() && sessions_.front() != nullptr) view.remarks.shards = own_count();
     return view;
 }
 
 bool Election::is_advised() const { return is_advised_to_campaign(host_, others_); }
 
-// The voters have compared the ranks, so it waits for no better host.
+// When this worker may campaign. Unlike a node, it does not wait for better-ranked hosts, because the voters have
+// compared the ranks before they advised it (21.8).
 Time Election::turn_of_worker() const {
     const Duration patience = is_last_resort() ? patience_of_last_resort(host_.params()) : Duration{};
     const Duration for_plan = own_count() != 0 ? wait_for_first_voter(host_, others_) : Duration{};
