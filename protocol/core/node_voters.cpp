@@ -52,7 +52,9 @@ void Node::take_newer_list(const Heartbeat& heartbeat) {
     if (heartbeat.voters.empty() || (theirs == host_.mark && !is_foreign)) {
         return;
     }
-    if (host_.is_worker() && (is_foreign || heartbeat.new_state)) return;  // 21.7
+    // A worker stays with the first mesh that it has learnt. It takes no list from a voter that has lost its state,
+    // because that voter may not know the present list or the terms that were used (21.7).
+    if (host_.is_worker() && (is_foreign || heartbeat.new_state)) return;
     const Membership list{.generation = theirs.generation,
                           .phase = theirs.phase,
                           .lists = {heartbeat.voters},

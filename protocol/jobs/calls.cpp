@@ -68,7 +68,8 @@ Time Jobs::drive(Call& call) {
         return never;
     }
     const bool may_claim = is_informed(call);
-    set_candidate(call, !why && (call.lease || (may_claim && now_.steady >= turn_of(call))));  // 19.2
+    // A call that cannot claim its slot now is no candidate, so that it holds up no other call (19.2).
+    set_candidate(call, !why && (call.lease || (may_claim && now_.steady >= turn_of(call))));
     if (why || has_expired) give_back(call);
     if (call.lease && !call.claim && may_claim) claim(call);
     if (call.claim && may_start(call)) {
@@ -156,7 +157,8 @@ std::optional<Hindrance> Jobs::hindrance(const Call& call) const {
     return of_voters;
 }
 
-// 19.11
+// Why a repetition (`--again`) cannot claim its slot now. It must not start beside a run that is under way. It also
+// waits a moment after its call, so that two repetitions at once choose the same round, and only one runs (19.11).
 std::optional<Hindrance> Jobs::hindrance_of_repetition(const Call& call) const {
     if (call.make_up) return hindrance_of_make_up(call);
     const Poll voters = poll(call, 0);
@@ -265,7 +267,8 @@ std::uint32_t Jobs::round_for(const Call& call) const {
     return is_being_repeated ? last : last + 1;
 }
 
-// 19.4
+// The process says that it has not used its token. Only that word frees the slot after a grant: a process that is
+// silent or dead may have started the job (19.4).
 void Jobs::take_back_grant(Call& call) {
     if (!call.is_granted || call.is_over || call.claim->record.has_started()) return;
     call.is_granted = false;
@@ -313,7 +316,7 @@ void Jobs::give_back(Call& call) {
     }
 }
 
-// 19.4
+// Frees the slot for other calls. A claim whose token was granted stays, because its job may have started (19.4).
 void Jobs::withdraw(Call& call) {
     if (!call.claim || call.is_granted) return;
     Record record = std::exchange(call.claim, std::nullopt)->record;
@@ -381,7 +384,8 @@ Record Jobs::new_record(const Call& call, Stage stage) {
 void Jobs::publish(const Record& record) {
     ledger_.merge(record, now_.steady);
     exchange_.spread(ledger_.position());
-    if (setup_.is_worker() && record.is_run()) exchange_.hurry();  // 23.5
+    // A worker has no disk, so the record of a run is lost with the worker unless the voters get it at once (23.5).
+    if (setup_.is_worker() && record.is_run()) exchange_.hurry();
     wake();
 }
 

@@ -135,7 +135,9 @@ void Jobs::join(SessionId id, SessionJoin wish) {
     wish.priority = Priority{};
     call.patience = wish.patience = patience_of(once);
     if (setup_.is_worker() && calls_.size() <= max_calls) follow(call.election);  // Or it would drop that of a call.
-    if (setup_.is_worker() && ledger_.drop_open_pauses(call.election)) exchange_.read_anew(call.election);  // 24.5
+    // A worker reads the pauses anew for each call. If the only voter with a pause has lost it, no resume can end that
+    // pause, and the worker would obey its own copy for ever (24.5).
+    if (setup_.is_worker() && ledger_.drop_open_pauses(call.election)) exchange_.read_anew(call.election);
     emit(SessionEvent{id, std::move(wish)});
     if (calls_.size() > max_calls) {
         refuse(call, {"limit", "this node has " + text(max_calls) + " calls of scheduled jobs, as many as it may"});

@@ -47,7 +47,8 @@ Ledger::Entries Ledger::results_among(const Entries& of_one_job, TimeOfDay now) 
     return results;
 }
 
-// 19.12
+// Of the records that no rule needs any more, keeps the newest results of each job, so that operators can list past
+// runs and make up for missed slots. Returns the other records, which may be dropped (19.12).
 Ledger::Entries Ledger::keep_past(const std::vector<Entries>& unneeded_of_jobs, TimeOfDay now) const {
     std::vector<Entries> results;
     std::vector<std::size_t> counts;

@@ -15,7 +15,8 @@ constexpr Duration longest_wait_at_stop = 4s;  // Soon after that, the daemon ta
 
 }  // namespace
 
-// 23.1
+// A worker gets the records only of the jobs that it has called last. When a job drops out of those, its records go
+// too, because the voters no longer keep them up to date (23.1).
 void Jobs::follow(const ElectionName& election) {
     if (const auto dropped = exchange_.follow(election, now_.steady)) ledger_.drop(*dropped);
 }
@@ -91,7 +92,8 @@ bool Jobs::has_delivered() const {
     return static_cast<std::size_t>(std::ranges::count_if(own_.voters, has_all)) >= majority_of(own_.voters.size());
 }
 
-// 23.5
+// A worker keeps its records only in memory. So before it stops, it waits a limited time for a majority of the voters
+// to store them (23.5).
 Time Jobs::leave_when_delivered() {
     if (leaves_by_ == never || (!has_delivered() && now_.steady < leaves_by_)) return leaves_by_;
     if (!has_delivered()) emit(Remark{"no majority of the voters has stored what became of the last calls", true});

@@ -60,7 +60,8 @@ bool Past::is_overdue_in(const Slot& slot) const {
            success->slot.name() == std::pair{slot.name().first - slot.period, slot.period};
 }
 
-// 19.14
+// Why a call may not make up for this past slot. The records must show that the slot has not succeeded, or the job
+// could do its work twice (19.14).
 std::optional<Hindrance> Past::objection_to(const Slot& slot, const Setup& setup, Doubt doubt) const {
     const Record* newest = Outline{records, now}.to_repeat();
     if (newest == nullptr) return final_refusal("not_known", "no run of this job is on record: check its name");

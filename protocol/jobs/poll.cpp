@@ -50,7 +50,8 @@ bool Poll::is_accepted_at(TimeOfDay voters_time) const {
     return clocks_agree ? slot_.is_near(voters_time) : slot_.contains(voters_time);
 }
 
-// 19.3
+// A voter agrees only if it has answered a recent enough request, and has stored the records that the poll is about. An
+// older answer could miss a rival claim, and a voter of new state may have forgotten one (19.3).
 void Poll::count(NodeId voter, const Exchange::Partner* partner) {
     ++voters_;
     if (partner == nullptr || partner->has_new_state) {

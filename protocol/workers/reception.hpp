@@ -40,7 +40,8 @@ struct Life {
     // The elections that hear each of its heartbeats: it stands in them, or the voter is bound to it there.
     std::set<ElectionName> concerns{};
     bool stands{};  // In any election.
-    bool is_silent{};  // 2.9
+    // The voter has not heard the worker lately, so it gives that worker no advice to campaign (2.9, 2.10).
+    bool is_silent{};
 
     // For people: a worker that has stopped cleanly is silent, too, but is not missed.
     [[nodiscard]] bool is_missed() const { return is_silent && (stands || !peer.last.leaving); }

@@ -11,13 +11,15 @@ namespace {
 
 constexpr Duration time_to_withdraw = 2s;  // A process that stops withdraws its bids one by one.
 constexpr Duration equal_rests = 2s;  // Voters hear of a new owner at different moments, and should plan alike.
-// 22.3
+// A shard that has just got a new owner is fresh, and is the first to move again. So a restarted worker gets its own
+// shards back, and no other shard stops (22.3).
 constexpr Duration shard_is_fresh_for = 10s;
 constexpr Duration between_fresh_moves = 1min;
 
 // A plan looks at each bid of each worker. So a large one rests for a moment, and then takes in several heartbeats.
 constexpr std::size_t bids_per_ms_of_rest = 512;
-// 22.8
+// A voter advises only so many campaigns of a set at once, because hundreds would delay each other until all are late.
+// Advice that a worker has not followed in time no longer counts, or it would block the other shards (22.8).
 constexpr std::size_t most_campaigns = 32;
 constexpr Duration time_to_follow = 2s;
 
@@ -134,7 +136,9 @@ Spread::Ranking Spread::ranking() {
     return workers;
 }
 
-// 22.3 and 22.5
+// The workers as the plan sees them. A shard moves only to a worker that has bid for `delay` and has the most links,
+// and after early failures only to one that is old enough. Otherwise running work would stop for a worker that may soon
+// be gone (22.3, 22.5).
 std::vector<Shareholder> Spread::shareholders(const Ranking& workers, Time now, Duration delay) {
     std::vector<Shareholder> all;
     std::size_t most_links = 0;
