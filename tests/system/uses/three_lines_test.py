@@ -1,4 +1,4 @@
-"""The README's lines for a service, a cron job and shards, on voters and on workers."""
+"""The README's lines for a service, a cron job, shards and a lock, on voters and on workers."""
 
 import harness
 from harness.clock import NOON
@@ -26,6 +26,13 @@ class _Lines(harness.TestCase):
             calls = [host.spawn(*line_with("--once-per")[0], "echo", "backed up", env=NOON) for host in hosts]
             self.assertEqual([call.wait() for call in calls], [0] * len(calls))
             self.assertEqual("".join(call.output() for call in calls), made)
+
+    def assert_turns(self, mesh, hosts):
+        line, election = line_with("--lock")
+        work = mesh.job(election)
+        calls = [host.spawn(*line, *work.command, "0.3") for host in hosts]
+        self.assertEqual([call.wait() for call in calls], [0] * len(calls))
+        self.assertCountEqual([act.node for act in work.acts()], [host.name for host in hosts])
 
     def with_workers(self, lease):
         mesh = self.mesh(config=PATIENT, workers=8, lease=lease)
@@ -72,6 +79,12 @@ class Shards(_Lines):
         shards.until_even(b, c)
 
 
+class Lock(_Lines):
+    def test_each_host_runs_the_command_and_none_beside_another(self):
+        mesh = self.mesh(config=PATIENT, lease=LONG_LEASE)
+        self.assert_turns(mesh, mesh)
+
+
 class ServiceAndShardsOnWorkers(_Lines):
     def test_the_other_worker_takes_over_from_one_that_dies(self):
         mesh, (one, two) = self.with_workers(lease=3)
@@ -85,6 +98,11 @@ class ServiceAndShardsOnWorkers(_Lines):
 class CronJobOnWorkers(_Lines):
     def test_one_worker_makes_the_backup_of_the_day(self):
         self.assert_one_backup(self.with_workers(lease=LONG_LEASE)[1])
+
+
+class LockOnWorkers(_Lines):
+    def test_each_worker_runs_the_command_and_none_beside_another(self):
+        self.assert_turns(*self.with_workers(lease=LONG_LEASE))
 
 
 if __name__ == "__main__":
