@@ -188,6 +188,26 @@ class Shell(_Example):
         script = self.script('"$STEP" "$token" & wait $!')
         self.play(lambda node, _: ["bash", script, node.run_dir / "http.sock"])
 
+    def test_a_signal_to_all_processes_waits_for_the_whole_step(self):
+        """As from `systemctl stop` or Ctrl-C. The first command of the step finishes its work all the same."""
+        a, b = self.mesh("a b", '[election]\npreempt = false\nhandover_timeout = "1h"')
+        slow = self.folder() / "slow"
+        careful = f'trap "" TERM INT; echo begins; while [ -e "{slow}" ]; do sleep 0.05; done'
+        script = self.script(f"sh -c '{careful}'; echo ends")
+        for end in signal.SIGTERM, signal.SIGINT:
+            slow.touch()
+            leader = a.spawn("env", "--default-signal=INT", "bash", script, a.run_dir / "http.sock")
+            leader.until_says("begins")
+            standby = b.stream("/lead/jobs")
+            until(lambda: "b" in a.election("jobs")["candidates"], "b could take over")
+            os.killpg(leader.pid, end)
+            holds(lambda: not b.leads("jobs"), f"after {end!r}, the step runs alone", 2)
+            slow.unlink()
+            standby.until("granted")
+            self.assertEqual((leader.wait(), leader.output()), (-end, "begins\nends\n"))
+            standby.close()
+            until(lambda: not b.leads("jobs"), "b has left")
+
     def test_lines_that_pile_up_during_a_step_do_not_delay_a_hand_over(self):
         a, b = self.mesh("a b", '[election]\npreempt = false\nhandover_timeout = "1h"')
         slow = self.folder() / "slow"

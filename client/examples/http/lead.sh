@@ -7,6 +7,7 @@ trap 'leave TERM' TERM
 trap 'leave INT' INT
 
 step() ( # A subshell, so that a signal is handled only after the step. A hand-over waits 10 s for the step.
+    trap : TERM INT # A signal to the whole group must not end the subshell while a command of the step still runs.
     echo "a short step with token $token"
 )
 post() { # The URL is no argument of curl, because ps would show the secret in it.
