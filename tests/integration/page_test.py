@@ -189,15 +189,15 @@ class Live(_Page):
 
     def test_a_busy_lock_that_pushes_a_failover_out_leaves_no_false_leader(self):
         a, b, c = mesh = self.mesh(http=True, lease=3)
-        bars = "[...document.querySelectorAll('rect.leads')].map((bar) => Number(bar.getAttribute('x')))"
+        bars = "[...document.querySelectorAll('.leads:has(title)')].map((bar) => Number(bar.getAttribute('x')))"
         note = "document.body.innerText.includes('bellwether history --election default has more')"
         a.kill()
         mesh.until_leads(b)
         self.browser.open(f"http://127.0.0.1:{c.http_port}/")
         self.browser.wait_for("document.querySelector('.close h3')?.innerText.startsWith('b took over from a')")
         self.assertFalse(self.browser.run(note))
-        for turn in range(110):
-            (b, c)[turn % 2].cli("run", "--election", "stock", "--lock", "--", "true")
+        turns = 'for dir; do bellwether run --run-dir "$dir" --election stock --lock -- true || exit; done'
+        harness.run("sh", "-c", turns, "-", *[b.run_dir, c.run_dir] * 55)
         self.browser.wait_for(note)
         begin, = self.browser.run(bars)
         self.assertGreater(begin, 0)
