@@ -31,9 +31,9 @@ public final class BellwetherException extends RuntimeException {
      * Says what has happened, for programs.
      *
      * @return {@code timeout}; {@code interrupted} if the leadership ended while a job or the work of a lock ran;
-     *     {@code cancelled} if the thread was interrupted or the JVM ends; {@code failed} if the work has thrown the
-     *     checked exception that is the cause; {@code no_daemon}; or the word with which the daemon has refused, such
-     *     as {@code overlap}
+     *     {@code cancelled} if the thread was interrupted, also during the work, or if the JVM ends; {@code failed} if
+     *     the work has thrown the checked exception that is the cause; {@code no_daemon}; or the word with which the
+     *     daemon has refused, such as {@code overlap}
      */
     public String code() {
         return code;

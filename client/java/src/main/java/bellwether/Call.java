@@ -27,7 +27,7 @@ public final class Call implements AutoCloseable {
     Call(Routine routine) {
         this.routine = routine;
         try {
-            Runtime.getRuntime().addShutdownHook(hook);
+            addHook();
         } catch (IllegalStateException e) {
             routine.leave(); // The JVM ends already.
         }
@@ -143,23 +143,31 @@ public final class Call implements AutoCloseable {
         return new byte[ROOM_TO_TIDY];
     }
 
+    private void addHook() {
+        if (routine instanceof Lock<?> lock) {
+            LockHook.add(lock, this);
+        } else {
+            Runtime.getRuntime().addShutdownHook(hook);
+        }
+    }
+
     private void removeHook() {
         try {
-            Runtime.getRuntime().removeShutdownHook(hook);
+            if (routine instanceof Lock<?> lock) {
+                LockHook.remove(lock);
+            } else {
+                Runtime.getRuntime().removeShutdownHook(hook);
+            }
         } catch (IllegalStateException e) {
             // The JVM ends, and the hook waits for the end of the call.
         }
     }
 
-    // A thread that has called System.exit() never returns, and the work may wait for it.
     private void closeAtExit() {
         try {
-            boolean isPlanned = Exit.isBySignal();
-            routine.leaveAtExit(isPlanned);
-            if (waitForWork(routine.grace.nanos() + Candidacy.LONGEST_PARTING)) return;
-            while (isPlanned && !Exit.isCalledByProgram()) {
-                if (waitForWork(Candidacy.LONGEST_PARTING)) return;
-            }
+            Exit.noteBeginning();
+            routine.leaveAtExit();
+            awaitAtExit(System.nanoTime());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } finally {
@@ -167,9 +175,20 @@ public final class Call implements AutoCloseable {
         }
     }
 
+    /**
+     * Waits for a call that was told to end at that time of System.nanoTime(). A thread that has called System.exit()
+     * never returns, and the work may wait for that thread, so the wait then has a limit.
+     */
+    void awaitAtExit(long since) throws InterruptedException {
+        if (waitForWork(since, routine.grace.nanos() + Candidacy.LONGEST_PARTING)) return;
+        while (Exit.isBySignal() && ended.getCount() > 0 && !Exit.isCalledByProgram()) {
+            if (waitForWork(System.nanoTime(), Candidacy.LONGEST_PARTING)) return;
+        }
+    }
+
     // Returns whether nothing is left to wait for.
-    private boolean waitForWork(long nanos) throws InterruptedException {
-        for (long start = System.nanoTime(); System.nanoTime() - start < nanos; ) {
+    private boolean waitForWork(long start, long nanos) throws InterruptedException {
+        while (System.nanoTime() - start < nanos) {
             if (ended.await(100, TimeUnit.MILLISECONDS) || routine.waitsOnlyForExit()) return true;
         }
         return false;

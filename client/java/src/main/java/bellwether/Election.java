@@ -143,7 +143,8 @@ public final class Election {
      * allows no grace. The call fails with {@code bad_request} if the daemon cannot wait so long.
      *
      * @param grace up to 1 h, or more than 1 s below a {@code handover_timeout} that the file sets. By default,
-     *     {@code once} has 25 s, or as much of that as the daemon gives; other work has none
+     *     {@code once} has 25 s, or as much of that as the daemon gives; other work has none, but see {@link #lock} for
+     *     SIGTERM
      * @return an election with this setting
      */
     public Election grace(Duration grace) {
@@ -262,7 +263,8 @@ public final class Election {
     /**
      * Waits for the lock of this name, and runs the work once, in this thread. No other call holds the lock meanwhile,
      * on any host. The lock is not re-entrant, and takes no {@link #priority}. {@link #timeout} limits only the wait,
-     * and a free lock gets at least a second. An unchecked exception of the work is passed on.
+     * and a free lock gets at least a second. An unchecked exception of the work is passed on. Without a
+     * {@link #grace}, SIGTERM ends no call: the JVM waits for up to 25 s while this process holds a lock.
      *
      * @param <T> the type of the result
      * @param work what the holder does

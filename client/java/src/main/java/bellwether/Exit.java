@@ -14,11 +14,24 @@ final class Exit {
     private static final String IN_SHUTDOWN = "java.lang.Shutdown.exit(";
     private static final String IN_HANDLER = "jdk.internal.misc.Signal$";
 
+    private static volatile Boolean isBySignal; // Null until the JVM is known to end.
+
     private Exit() { }
+
+    /** Reads why the JVM ends. That is done once for all hooks, because each look at the stacks stops all threads. */
+    static synchronized void noteBeginning() {
+        if (hasBegun()) return;
+        isBySignal = platformStacks().stream()
+                .anyMatch(stack -> stack.contains(IN_SHUTDOWN) && stack.contains(IN_HANDLER));
+    }
+
+    static boolean hasBegun() {
+        return isBySignal != null;
+    }
 
     /** Whether a signal ends the JVM. That includes a handler of the program that calls System.exit(). */
     static boolean isBySignal() {
-        return platformStacks().stream().anyMatch(stack -> stack.contains(IN_SHUTDOWN) && stack.contains(IN_HANDLER));
+        return Boolean.TRUE.equals(isBySignal);
     }
 
     /** Whether any other thread has called System.exit(). */

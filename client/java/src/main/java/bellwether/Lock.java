@@ -1,6 +1,7 @@
 package bellwether;
 
 import java.io.IOException;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -26,6 +27,8 @@ final class Lock<T> extends Reporting {
     private volatile boolean hasBegun;
     private volatile boolean isOver;
     private volatile InterruptedException interrupt; // As a cause, it tells a `lead` around it that nothing failed.
+    private volatile boolean hasWaitedInVain; // The call has met an obstacle, or a session has ended without a grant.
+    private Long freeAt; // When the last holder in this process has left the lock. The monitor of LockHook guards it.
     private T result;
 
     Lock(Options options, long timeout, LockedWork<T> work) {
@@ -66,6 +69,36 @@ final class Lock<T> extends Reporting {
         } catch (BellwetherException e) {
             if (hasBegun || !e.reason().equals("held")) throw e; // The work may pass on the timeout of an inner lock.
             return false;
+        }
+    }
+
+    boolean hasOwnGrace() {
+        return options.grace != null;
+    }
+
+    /** Whether this call has its grant, and will give it back. Work that is stuck or exits never returns. */
+    boolean holds() {
+        Term present = term;
+        return present != null && !present.isStuck() && !present.isExiting();
+    }
+
+    /**
+     * Whether this call holds the lock, or may get it at any moment. The daemon does not say who is next, so a call
+     * counts for the time of an election: after its own start, and after a release by another thread.
+     */
+    boolean isInUse() {
+        long now = System.nanoTime();
+        return holds() || !hasWaitedInVain && now - wait.start < LockWait.LEAST_WAIT
+                || freeAt != null && now - freeAt < LockWait.LEAST_WAIT;
+    }
+
+    /** This call has ended. If it has held the lock, the calls that wait for the same lock learn when that is free. */
+    void passOnTo(Collection<Lock<?>> calls) {
+        if (term == null) return;
+        Moment now = Moment.now();
+        long keptFor = term.isOver(now, false) ? 0 : term.untilHarmless(now); // As after an exception.
+        for (Lock<?> call : calls) {
+            if (call.options.name.equals(options.name)) call.freeAt = now.monotonic() + keptFor;
         }
     }
 
@@ -138,6 +171,7 @@ final class Lock<T> extends Reporting {
             throw new BellwetherException("bad_request", TOO_OLD);
         }
         wait.hear(line, System.nanoTime());
+        if (wait.isHindered()) hasWaitedInVain = true;
         try {
             super.hear(line);
         } catch (IOException e) {
@@ -148,6 +182,7 @@ final class Lock<T> extends Reporting {
     @Override
     void noteFutileSession(boolean mayHold) {
         if (hasBreach("unknown_parameter")) throw new BellwetherException("bad_request", TOO_OLD);
+        hasWaitedInVain = true;
         if (breach != null) wait.clear(); // No daemon names the obstacle any more.
     }
 

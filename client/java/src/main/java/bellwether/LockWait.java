@@ -2,8 +2,9 @@ package bellwether;
 
 /** The wait for a lock. Its end moves, because a short timeout holds only while an obstacle stands. */
 final class LockWait extends Wait {
+    static final long LEAST_WAIT = 1_000_000_000; // A free lock needs an election.
+
     private static final long LATE_NEWS = 200_000_000; // A host may hear so late of a release on another host.
-    private static final long LEAST_WAIT = 1_000_000_000; // A free lock needs an election.
     private static final long LONGEST_TRY = 5_000_000_000L; // Of a try-lock, while the daemon names no obstacle.
     private static final long LONGEST_LIMIT_PAUSE = 2_000_000_000L;
 
@@ -32,6 +33,10 @@ final class LockWait extends Wait {
         } else if (event.equals("pending") || event.equals("joined") || event.equals("granted")) {
             clear();
         }
+    }
+
+    boolean isHindered() {
+        return stands;
     }
 
     void clear() {

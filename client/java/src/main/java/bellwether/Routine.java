@@ -28,7 +28,6 @@ abstract class Routine {
     volatile Connection stream;
     private volatile Thread thread;
     private volatile Throwable fault;
-    private volatile boolean isExiting;
     private String logged = "";
 
     Routine(Options options, Grace grace) {
@@ -76,10 +75,10 @@ abstract class Routine {
         wake();
     }
 
-    final void leaveAtExit(boolean isBySignal) {
+    final void leaveAtExit() {
+        boolean isBySignal = Exit.isBySignal();
         if (!isBySignal) grace = Grace.NONE;
         isUnasked = !isBySignal && !isLeaving;
-        isExiting = true;
         leave();
     }
 
@@ -116,7 +115,7 @@ abstract class Routine {
         try {
             String line = options.name + ": " + text;
             // The JDK's own logger is closed by a shutdown hook.
-            if (!passToLogger(level, line, cause) || isExiting) {
+            if (!passToLogger(level, line, cause) || Exit.hasBegun()) {
                 System.err.println("bellwether: " + line + (cause == null ? "" : ": " + cause));
             }
         } catch (RuntimeException | Error e) {

@@ -1,0 +1,85 @@
+// A server whose pool works under the lock "stock", for tests/integration/java_shutdown_test.py. No work ends before
+// the shutdown has begun. A line of input calls System.exit(). Its properties are whole numbers:
+//   threads, tasks   the size of the pool, and what the pool has accepted
+//   step, grace      the milliseconds of each work, and the grace of the lock
+//   patience         for how many milliseconds the server's own hook waits for the pool
+//   failures         how many works throw
+//   late             1: that hook then takes the lock itself
+//   job              1: the tasks are scheduled jobs that ask for the lock only after the shutdown has begun
+import bellwether.BellwetherException;
+import bellwether.Election;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+public class Bookings {
+    private static final CountDownLatch SHUTDOWN = new CountDownLatch(1);
+    private static final AtomicInteger FAILURES = new AtomicInteger(number("failures"));
+
+    public static void main(String[] args) throws IOException {
+        ExecutorService pool = Executors.newFixedThreadPool(Integer.getInteger("threads", 1));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> finish(pool)));
+        for (int task = 0; task < number("tasks"); task++) {
+            pool.execute(number("job") == 1 ? Bookings::report : Bookings::book);
+        }
+        say("serves");
+        if (System.in.read() >= 0) System.exit(3);
+    }
+
+    private static void finish(ExecutorService pool) {
+        SHUTDOWN.countDown();
+        pool.shutdown();
+        try {
+            pool.awaitTermination(number("patience"), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            return;
+        }
+        if (number("late") == 1) book();
+    }
+
+    private static void report() {
+        Election.named("report").once(Duration.ofDays(1), job -> {
+            say("reports");
+            SHUTDOWN.await();
+            Thread.sleep(500); // The hooks of the library have begun by then.
+            book();
+        });
+    }
+
+    private static void book() {
+        Election stock = Election.named("stock");
+        if (number("grace") > 0) stock = stock.grace(Duration.ofMillis(number("grace")));
+        try {
+            stock.lock(lock -> work());
+            say("booked");
+        } catch (BellwetherException e) {
+            say("gives " + e.code());
+        }
+    }
+
+    private static Void work() throws InterruptedException, IOException {
+        say("begins");
+        try {
+            SHUTDOWN.await();
+            Thread.sleep(number("step"));
+        } catch (InterruptedException e) {
+            say("told");
+            throw e;
+        }
+        say("ends");
+        if (FAILURES.getAndDecrement() > 0) throw new IOException("the stock is empty");
+        return null;
+    }
+
+    private static int number(String property) {
+        return Integer.getInteger(property, 0);
+    }
+
+    private static void say(String event) {
+        System.out.print(event + "\n"); // One write, unlike println.
+    }
+}
