@@ -3,6 +3,7 @@ import bellwether.BellwetherException;
 import bellwether.Election;
 import bellwether.Leadership;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Scanner;
@@ -14,6 +15,10 @@ public class Locker {
 
     public static void main(String[] args) {
         Map<String, Thread> threads = new HashMap<>();
+        if (System.getenv("GRACEFUL") != null) {
+            Thread main = Thread.currentThread();
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> finishTasks(main, threads.values())));
+        }
         for (Scanner lines = new Scanner(System.in); lines.hasNextLine();) {
             String[] words = lines.nextLine().split("[ =]");
             String call = words[0];
@@ -27,6 +32,17 @@ public class Locker {
                 }
                 default -> ORDERS.put(call, words[1]);
             }
+        }
+    }
+
+    // As an executor does at a shutdown.
+    private static void finishTasks(Thread main, Collection<Thread> tasks) {
+        say("program", "told");
+        try {
+            main.join();
+            for (Thread task : tasks) task.join();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
         }
     }
 
@@ -45,10 +61,11 @@ public class Locker {
             } else if (election.tryLock(held -> work(call, name, held))) {
                 say(call, "gives result result of " + call);
             } else {
-                say(call, "gives timeout false, so another call holds the lock");
+                say(call, "gives timeout (held) false, so another call holds the lock");
             }
         } catch (BellwetherException e) {
-            say(call, "gives " + e.code().replace("bad_request", "refused") + " " + e.getMessage());
+            String reason = e.code().equals("timeout") ? "(" + e.reason() + ") " : "";
+            say(call, "gives " + e.code().replace("bad_request", "refused") + " " + reason + e.getMessage());
         } catch (IllegalStateException e) {
             say(call, "gives error " + e.getMessage());
         }
@@ -71,9 +88,10 @@ public class Locker {
             LockSupport.parkNanos(50_000_000);
             order = ORDERS.getOrDefault(call, "wait");
             if (order.equals("hang")) continue;
-            if (order.equals("sleep")) held.ended().toCompletableFuture().join();
+            if (order.equals("sleep") || order.equals("regret")) held.ended().toCompletableFuture().join();
             if (!held.mayAct()) {
                 say(call, "told");
+                if (order.equals("regret")) throw new IllegalStateException("error of " + call);
                 return;
             }
             if (isInterrupted) throw new InterruptedException();

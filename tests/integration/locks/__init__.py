@@ -17,7 +17,12 @@ Without an order, the work goes on for as long as it may act. These are the orde
     exit     it ends the process
     nest     it calls CALL-inner for the same lock with a timeout of half a second, and then returns
     sleep    it waits until it is told of the end, without asking whether it may act, and then returns
+    regret   it does the same, but then throws "error of CALL"
+    echo     it does the same, but then throws the error with which it was cancelled. Only for Go and Node.js
     hang     it neither asks nor listens until the next order
+    block    it blocks its event loop until the file $GATE exists, and then returns. Only for asyncio and Node.js
+
+With $GRACEFUL, the program handles SIGTERM in the usual way of its language, and ends after the end of its input.
 
 The program prints "CALL MILLISECONDS EVENT", with these events in this order:
 
@@ -25,5 +30,8 @@ The program prints "CALL MILLISECONDS EVENT", with these events in this order:
     begins TOKEN
     told              the work may act no more
     ends
-    gives KIND TEXT   the kinds are result, error, timeout, interrupted, cancelled and refused
+    gives KIND TEXT   the kinds are result, error, timeout, interrupted, cancelled and refused. The text of a timeout
+                      begins with its reason, as in "(held)"
+
+In Java, the program's own shutdown hook prints "program MILLISECONDS told".
 """

@@ -14,7 +14,7 @@ import harness
 from integration.ends import ways
 from integration.waiting.relay import Relay
 
-_EVENT = re.compile(r"(call\d+(?:-inner)?) (\d+) (asks|begins|told|ends|gives) ?(.*)")
+_EVENT = re.compile(r"(program|call\d+(?:-inner)?) (\d+) (asks|begins|told|ends|gives) ?(.*)")
 # A command for `run` that writes the record as the programs do. It ends with the next line of its input.
 _COMMAND = """say() { echo "$0 $(date +%s%3N) $1"; }; say "begins $BELLWETHER_TOKEN"; read -r _; say ends"""
 
@@ -92,14 +92,14 @@ class Call:
         self.gives("result", f"result of {self.id}$")
         assert self.has("begins") and not self.has("told"), f"the work of {self.id} has not run to its end"
 
-    def gives_up(self, text=""):
+    def gives_up(self, reason, text=""):
         """Returns the seconds that the call has taken, by the clock of its program."""
-        self.gives("timeout", text)
+        self.gives(rf"timeout \({reason}\)", text)
         assert not self.has("begins"), f"the work of {self.id} has run"
         return round(self.until("gives").at - self.until("asks").at, 3)
 
-    def has_timed_out(self):
-        return self.until("gives").text.startswith("timeout")
+    def has_timed_out(self, reason=None):
+        return self.until("gives").text.startswith("timeout" if reason is None else f"timeout ({reason})")
 
     def inner(self):
         return Call(self._record, self.process, f"{self.id}-inner", self.name)
@@ -117,6 +117,7 @@ class Scene:
         self.host, self.other = hosts.own[cell.kind], hosts.other[cell.kind]
         self.soon = hosts.lease / 2  # A lock that nobody gives back lasts for nearly a whole lease.
         self.record = Record(folder / "record")
+        self.gate = folder / "gate"
         self._programs, self._folder, self._barrier = programs, folder, barrier
         self._calls = []
         self._at_end = ExitStack()
@@ -128,8 +129,8 @@ class Scene:
 
     # --- Processes ---
 
-    def spawn(self, host, *command, log=None):
-        variables = harness.places.environment() | {"BELLWETHER_RUN_DIR": str(host.run_dir), "PYTHONPATH": ""}
+    def spawn(self, host, *command, log=None, **more):
+        variables = harness.places.environment() | {"BELLWETHER_RUN_DIR": str(host.run_dir), "PYTHONPATH": ""} | more
         process = harness.Process(command, log or self.record.file, env=variables, stdin=subprocess.PIPE)
         return self._at_end.enter_context(closing(process))
 
@@ -149,9 +150,13 @@ class Scene:
         """It hears of no grant, so its daemon names no obstacle, and yet its wait goes on."""
         return self._start(self._at_end.enter_context(closing(Relay(self._folder, self.host, holds_grant=True))))
 
-    def _start(self, host):
+    @cached_property
+    def graceful_program(self):
+        return self._start(self.host, GRACEFUL="1")
+
+    def _start(self, host, **variables):
         with _starting:
-            return self.spawn(host, *self._programs.command(self.cell.way, {}))
+            return self.spawn(host, *self._programs.command(self.cell.way, {}), GATE=str(self.gate), **variables)
 
     def stream(self, host, query):
         stream = harness.Stream(host.run_dir / "http.sock", f"/lead/{self.cell.name}{query}", "POST")
@@ -193,8 +198,9 @@ class Scene:
 
     # --- Questions ---
 
-    def until_waits(self, host):
-        harness.until(lambda: host.election(self.cell.name).get("sessions"), f"a call waits on {host}", pause=0.5)
+    def until_waits(self, host, calls=1):
+        harness.until(lambda: host.election(self.cell.name).get("sessions", 0) >= calls, f"a call waits on {host}",
+                      pause=0.5)
 
     def until_knows(self, host, token):
         harness.until(lambda: host.http(f"/elections/{self.cell.name}").json.get("token") == token,

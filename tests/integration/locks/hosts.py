@@ -7,18 +7,23 @@ import harness
 
 KINDS = ("voter", "worker")
 LEASE = 10  # Seconds. A stall of the host is shorter, and a lock that is free at once comes in half of that time.
+BEYOND_LEASE = 8  # A session outlasts a lease by so many seconds, so that work can miss its deadline and keep its lock.
 
 
 class Hosts:
     """The program under test runs on `own[kind]`, and its rivals run on `other[kind]`."""
 
     def __init__(self, test, daemons=harness.BIN):
-        mesh = test.mesh("a b c", lease=LEASE, workers=4, start=False, synced=False)
+        timing = None
         if network := os.environ.get("BELLWETHER_NETWORK"):
             file = harness.run("bellwether", "init", "--hosts", "a", "--network", network).out
-            mesh.timing = tomllib.loads(file)["timing"]
+            timing = tomllib.loads(file)["timing"]
+        self.lease = float(timing["lease"].removesuffix("s")) if timing else LEASE
+        config = f'[local]\nsession_timeout = "{self.lease + BEYOND_LEASE:g}s"'
+        mesh = test.mesh("a b c", config, lease=LEASE, workers=4, start=False, synced=False)
+        if timing:
+            mesh.timing = timing
             mesh.give(mesh.file())
-        self.lease = float(mesh.timing["lease"].removesuffix("s")) if network else LEASE
         workers = [mesh.worker("w1"), mesh.worker("w2")]
         self.best, self.all = mesh["a"], [*mesh, *workers]
         self.own = {"voter": mesh["b"], "worker": workers[0]}

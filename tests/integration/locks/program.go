@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/signal"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"bellwether"
@@ -16,24 +18,27 @@ import (
 
 var orders sync.Map
 
+type errorOfWork struct{ error }
+
 func say(call string, event ...any) {
 	fmt.Println(append([]any{call, time.Now().UnixMilli()}, event...)...)
 }
 
 func obey(ctx context.Context, call, name string, held *bellwether.Leadership) error {
+	failure := errorOfWork{errors.New("error of " + call)}
 	for {
 		time.Sleep(50 * time.Millisecond)
 		order, hasOrder := orders.Load(call)
-		if order == "sleep" {
+		if order == "sleep" || order == "regret" || order == "echo" {
 			<-ctx.Done()
 		}
 		switch {
 		case order == "hang":
 		case !held.MayAct():
 			say(call, "told")
-			return nil
+			return map[any]error{"regret": failure, "echo": ctx.Err()}[order]
 		case order == "fail":
-			return errors.New("error of " + call)
+			return failure
 		case order == "exit":
 			os.Exit(3)
 		case order == "nest":
@@ -68,23 +73,30 @@ func lock(ctx context.Context, call, name string, options map[string]string) {
 		}
 		return err
 	})
-	switch {
+	var timeout *bellwether.TimeoutError
+	switch { // A caller that repeats a cancelled wait asks for the error of the context first.
 	case err == nil:
 		say(call, "gives result result of", call)
-	case errors.Is(err, bellwether.ErrTimeout):
-		say(call, "gives timeout", err)
-	case errors.Is(err, bellwether.ErrInterrupted):
-		say(call, "gives interrupted", err)
 	case errors.Is(err, context.Canceled):
 		say(call, "gives cancelled", err)
+	case errors.As(err, new(errorOfWork)):
+		say(call, "gives error", err)
+	case errors.Is(err, bellwether.ErrTimeout) && errors.As(err, &timeout):
+		say(call, "gives timeout", "("+timeout.Reason+")", err)
+	case errors.Is(err, bellwether.ErrInterrupted):
+		say(call, "gives interrupted", err)
 	case errors.As(err, new(*bellwether.RefusedError)):
 		say(call, "gives refused", err)
 	default:
-		say(call, "gives error", err)
+		say(call, "gives unknown", err)
 	}
 }
 
 func main() {
+	program := context.Background()
+	if os.Getenv("GRACEFUL") != "" {
+		program, _ = signal.NotifyContext(program, syscall.SIGTERM)
+	}
 	cancels := map[string]context.CancelFunc{}
 	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
 		words := strings.Fields(lines.Text())
@@ -97,7 +109,7 @@ func main() {
 				key, value, _ := strings.Cut(word, "=")
 				options[key] = value
 			}
-			ctx, cancel := context.WithCancel(context.Background())
+			ctx, cancel := context.WithCancel(program)
 			cancels[call] = cancel
 			go lock(ctx, call, words[2], options)
 		default:

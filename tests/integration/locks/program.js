@@ -1,8 +1,9 @@
 // The program for Node.js. __init__.py describes it.
+/* global Atomics, SharedArrayBuffer */
 'use strict';
 
 const { once } = require('node:events');
-const { writeSync } = require('node:fs');
+const { existsSync, writeSync } = require('node:fs');
 const { createInterface } = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const bellwether = require('bellwether-client');
@@ -11,15 +12,26 @@ const KINDS = { timeout: 'timeout', interrupted: 'interrupted', bad_request: 're
 const orders = new Map();
 const cancels = new Map();
 const say = (call, event) => writeSync(1, `${call} ${Date.now()} ${event}\n`);
+const stopping = process.env.GRACEFUL && new AbortController();
+if (stopping) process.on('SIGTERM', () => stopping.abort());
+
+function block() {
+  while (!existsSync(process.env.GATE)) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
+}
 
 async function obey(call, name, { mayAct, signal }) {
   for (;;) {
     await sleep(50);
     const order = orders.get(call);
     if (order === 'hang') continue;
-    if (order === 'sleep' && !signal.aborted) await once(signal, 'abort');
-    if (!mayAct()) return say(call, 'told');
-    if (order === 'fail') throw new Error(`error of ${call}`);
+    if (order === 'block') return block();
+    if (['sleep', 'regret', 'echo'].includes(order) && !signal.aborted) await once(signal, 'abort');
+    if (!mayAct()) {
+      say(call, 'told');
+      if (order === 'echo') cancels.get(call).signal.throwIfAborted();
+      if (order !== 'regret') return undefined;
+    }
+    if (order === 'fail' || order === 'regret') throw new Error(`error of ${call}`);
     if (order === 'exit') process.exit(3);
     if (order === 'nest') await lock(`${call}-inner`, name, { timeout: 500 });
     if (order) return undefined;
@@ -27,7 +39,7 @@ async function obey(call, name, { mayAct, signal }) {
 }
 
 async function lock(call, name, options) {
-  const cancelling = new AbortController();
+  const cancelling = stopping || new AbortController();
   cancels.set(call, cancelling);
   say(call, 'asks');
   try {
@@ -38,7 +50,8 @@ async function lock(call, name, options) {
     }, { ...options, signal: cancelling.signal });
     say(call, `gives result ${result}`);
   } catch (error) {
-    say(call, `gives ${KINDS[error.code] || KINDS[error.name] || 'error'} ${error.message}`);
+    const reason = error.code === 'timeout' ? `(${error.reason}) ` : '';
+    say(call, `gives ${KINDS[error.code] || KINDS[error.name] || 'error'} ${reason}${error.message}`);
   }
 }
 

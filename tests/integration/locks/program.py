@@ -15,6 +15,7 @@ KINDS = {bellwether.Timeout: "timeout", bellwether.Interrupted: "interrupted", b
          LookupError: "error"}
 orders, cancels = {}, {}
 exits = queue.SimpleQueue()
+stopping = bellwether.stop_at_signals() if "GRACEFUL" in os.environ else None
 
 
 def say(call, event):
@@ -27,7 +28,8 @@ def asking(call):
     try:
         yield
     except tuple(KINDS) as error:
-        say(call, f"gives {next(word for kind, word in KINDS.items() if isinstance(error, kind))} {error}")
+        word = next(word for kind, word in KINDS.items() if isinstance(error, kind))
+        say(call, f"gives {word} ({error.reason}) {error}" if word == "timeout" else f"gives {word} {error}")
     else:
         say(call, f"gives result result of {call}")
 
@@ -46,7 +48,9 @@ def next_order(call, held):
     order = orders.get(call, "wait")
     if order == "hang":
         return "wait"
-    if order != "sleep" and not held.may_act():
+    while order == "block" and not os.path.exists(os.environ["GATE"]):
+        time.sleep(0.05)
+    if order not in ("sleep", "regret", "block") and not held.may_act():
         say(call, "told")
         return "return"
     if order == "fail":
@@ -56,10 +60,16 @@ def next_order(call, held):
     return order
 
 
+def wake(call, order):
+    say(call, "told")
+    if order == "regret":
+        raise LookupError(f"error of {call}")
+
+
 def lock(call, name, **options):
     stop = threading.Event()
     cancels[call] = stop.set
-    with asking(call), bellwether.lock(name, stop=stop, **options) as held, working(call, held):
+    with asking(call), bellwether.lock(name, stop=stopping or stop, **options) as held, working(call, held):
         order = "wait"
         while order == "wait":
             if stop.wait(0.05):  # As Ctrl-C does in the main thread.
@@ -67,8 +77,8 @@ def lock(call, name, **options):
             order = next_order(call, held)
         if order == "nest":
             lock(f"{call}-inner", name, timeout=0.5)
-        if order == "sleep" and held.wait():
-            say(call, "told")
+        if order in ("sleep", "regret") and held.wait():
+            wake(call, order)
 
 
 def lock_or_exit(call, name, options):
@@ -82,7 +92,7 @@ async def lock_async(call, name, **options):
     task = asyncio.current_task()
     cancels[call] = lambda: task.get_loop().call_soon_threadsafe(task.cancel)
     with asking(call):
-        async with bellwether.lock(name, **options) as held:
+        async with bellwether.lock(name, stop=stopping, **options) as held:
             with working(call, held):
                 order = "wait"
                 while order == "wait":
@@ -90,8 +100,8 @@ async def lock_async(call, name, **options):
                     order = next_order(call, held)
                 if order == "nest":
                     await lock_async(f"{call}-inner", name, timeout=0.5)
-                if order == "sleep" and await held.ended():
-                    say(call, "told")
+                if order in ("sleep", "regret") and await held.ended():
+                    wake(call, order)
 
 
 def read(loop):
@@ -107,6 +117,9 @@ def read(loop):
                 asyncio.run_coroutine_threadsafe(lock_async(call, words[0], **options), loop)
             else:
                 threading.Thread(target=lock_or_exit, args=(call, words[0], options), daemon=True).start()
+    exits.put(SystemExit())
+    if loop:
+        loop.call_soon_threadsafe(loop.stop)
 
 
 loop = asyncio.new_event_loop() if sys.argv[1:] == ["asyncio"] else None

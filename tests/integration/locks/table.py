@@ -1,7 +1,6 @@
 """The story of each row. Beside what a story asks, the record of each cell must show no second run and no overlap."""
 
 import itertools
-import re
 import signal
 import time
 from collections.abc import Callable
@@ -16,6 +15,7 @@ from .hosts import KINDS
 HELD = "another call holds the lock"
 ERRORS = 6  # So many errors under `lead` are a finding.
 PREEMPT_DELAY = 2  # Seconds, by default.
+TOLD_OF_CANCELLATION = ("Go", "Node")
 TRIES = 10  # One of so many must succeed, because the host may stall.
 
 
@@ -30,8 +30,8 @@ class Cell(NamedTuple):
         return f"{self.way}_{self.story.__name__}_{self.kind}"
 
 
-def rows(*stories):
-    return [Cell(way, story, kind) for story in stories for kind in KINDS for way in PACKAGES]
+def rows(*stories, ways=PACKAGES):
+    return [Cell(way, story, kind) for story in stories for kind in KINDS for way in ways]
 
 
 def goes_on(holder, beside=lambda: True, seconds=2):
@@ -43,9 +43,9 @@ def finishes(holder):
     holder.succeeds()
 
 
-def tries_in_vain(scene, obstacle):
+def tries_in_vain(scene, reason, text):
     """The best try counts, because the host may stall."""
-    harness.until(lambda: scene.lock(timeout=0).gives_up(obstacle) <= 0.3, "a try-lock gives up within 0.3 s")
+    harness.until(lambda: scene.lock(timeout=0).gives_up(reason, text) <= 0.3, "a try-lock gives up within 0.3 s")
 
 
 # --- What needs a quick mesh ---
@@ -76,7 +76,7 @@ def try_lock(scene):
         return not call.has_timed_out()
 
     first = hold()
-    tries_in_vain(scene, HELD)
+    tries_in_vain(scene, "held", HELD)
     release(first)
     assert any(all(succeeds_after_release() for _ in range(5)) for _ in range(TRIES)), "no five tries in a row succeed"
     assert any(succeeds_if_news_is_late() for _ in range(TRIES)), "a try-lock believes its daemon too soon"
@@ -122,12 +122,12 @@ def beside_run(scene):
 def nested(scene):
     outer = scene.lock("nest")
     outer.succeeds()
-    assert outer.inner().gives_up() >= 0.49
+    assert outer.inner().gives_up("held") >= 0.49
 
 
 def timeout(scene):
     holder = scene.hold(by=scene.rival)
-    assert 2.99 <= scene.lock(timeout=3).gives_up(HELD) < 3 + scene.soon
+    assert 2.99 <= scene.lock(timeout=3).gives_up("held", HELD) < 3 + scene.soon
     finishes(holder)
     holder = scene.hold(timeout=scene.soon)
     harness.holds(lambda: not holder.has("ends"), "the work outlasts the timeout", scene.soon + 1, 0.25)
@@ -147,12 +147,71 @@ def no_timeout(scene):
 
 def no_obstacle(scene):
     """A call waits for at least 1 s, and a try-lock for 5 s. Both give back a grant that was under way."""
-    assert scene.lock(by=scene.deaf_program, timeout=0.001).gives_up() >= 0.99
+    assert scene.lock(by=scene.deaf_program, timeout=0.001).gives_up("") >= 0.99
     unlucky = scene.lock(by=scene.deaf_program, timeout=0)
-    assert 4.99 <= unlucky.gives_up() < 5 + scene.soon, "a try-lock does not wait for 5 s"
+    assert 4.99 <= unlucky.gives_up("") < 5 + scene.soon, "a try-lock does not wait for 5 s"
     after = scene.lock()
     after.succeeds()
     assert after.until("begins").at - after.until("asks").at < scene.soon, "the try-lock has kept its grant"
+
+
+def ended_obstacle(scene):
+    """The holder is gone when the call gives up, so the call must not name that holder as its reason."""
+    holder = scene.hold(by=scene.rival)
+    call = scene.lock(by=scene.deaf_program, timeout=2 * scene.soon + 5)
+    scene.until_waits(scene.host)
+    finishes(holder)
+    call.gives_up("")
+
+
+def blocks(scene):
+    """The deadline passes while the event loop is blocked, but the daemon keeps the lock for this process."""
+    holder = scene.hold("block")
+    waiter = scene.queue()
+    harness.holds(lambda: not waiter.has("begins"), "the other host waits", scene.hosts.lease + 1, 0.25)
+    scene.gate.touch()
+    holder.succeeds()
+    scene.follows_at_once(holder, waiter)
+    scene.assert_silent()
+
+
+def shutdown(scene):
+    """SIGTERM reaches a program with a holder and a waiter. One more call comes while the program ends."""
+    program = scene.graceful_program
+    holder = scene.hold(by=program)
+    waiter = scene.lock(by=program)
+    scene.until_waits(scene.host, calls=2)
+    rival = scene.queue()
+    program.terminate()
+    is_java = scene.cell.way == "Java"
+    (_finishes_its_tasks if is_java else _ends_its_calls)(scene, holder, waiter, rival)
+    program.stdin.close()
+    assert program.wait() == (143 if is_java else 0)
+    scene.assert_silent()
+
+
+def _ends_its_calls(scene, holder, waiter, rival):
+    """The program has given its stop to each call. In Python that stop ends only a wait, so the holder finishes."""
+    waiter.gives("cancelled")
+    late = scene.lock(by=holder.process)
+    late.gives("cancelled")
+    assert not waiter.has("begins") and not late.has("begins"), "work has begun after the signal"
+    if scene.cell.way in TOLD_OF_CANCELLATION:
+        holder.gives("interrupted")
+        assert holder.has("told"), "the work was not told"
+    else:
+        finishes(holder)
+    scene.follows_at_once(holder, rival)
+
+
+def _finishes_its_tasks(scene, holder, waiter, rival):
+    """The program's own hook waits for its threads, and those need their locks."""
+    harness.until(lambda: scene.record.events("program", "told"), "the hook of the program runs")
+    late = scene.lock(by=holder.process)
+    goes_on(holder, lambda: not any(call.has("gives") for call in (waiter, late, rival)))
+    finishes(holder)
+    for call in waiter, late, rival:
+        call.succeeds()
 
 
 def errors(scene):
@@ -179,7 +238,9 @@ def _errors(scene, follows, **options):
 
 
 ASLEEP = rows(no_timeout, errors)  # They take a minute, and need hardly any processor.
-ORDINARY = rows(timeout, no_obstacle, errors_that_release, result, threads, beside_run, nested)
+ORDINARY = [*rows(blocks, ways=("asyncio", "Node")),
+            *rows(ended_obstacle, timeout, no_obstacle, errors_that_release, result, threads, beside_run, nested,
+                  shutdown)]
 
 
 # --- What may leave a finding: a service, the orders of an operator, and other ends of the work ---
@@ -213,7 +274,7 @@ def pause(scene):
     goes_on(holder, lambda: order.poll() is None)
     finishes(holder)
     assert order.wait() == 0, order.output()
-    tries_in_vain(scene, "paused")
+    tries_in_vain(scene, "paused", "paused")
     waiter = scene.lock()
     assert scene.cli(scene.hosts.best, "resume", scene.cell.name).wait() == 0
     waiter.succeeds()
@@ -236,10 +297,34 @@ def cancelled_work(scene):
     holder = scene.hold(release_on_error=True)
     waiter = scene.queue()
     holder.order("cancel")
-    holder.gives("interrupted" if scene.cell.way == "Node" else "cancelled")
-    is_told = scene.cell.way in ("Go", "Node")
+    is_told = scene.cell.way in TOLD_OF_CANCELLATION
+    holder.gives("interrupted" if is_told else "cancelled")
     assert holder.has("told") == is_told
     (scene.follows_at_once if is_told else scene.follows_after_deadline)(holder, waiter)
+
+
+def echoed_cancellation(scene):
+    """The work throws the very error with which a cancelled wait ends, and yet the caller can tell the two apart."""
+    holder = scene.hold("echo", release_on_error=True)
+    holder.order("cancel")
+    holder.gives("interrupted")
+    scene.lock().succeeds()
+
+
+def error_after_loss(scene):
+    holder = scene.hold("regret", stuck_after=3, release_on_error=True)
+    holder.gives("error", f"error of {holder.id}$")
+    assert holder.has("told"), "the work was not told"
+
+
+def blocks_too_long(scene):
+    """The work never hears of the loss, so only the daemon can tell the call."""
+    holder = scene.hold("block")
+    waiter = scene.queue()
+    holder.count_as_ended()
+    scene.follows_after_deadline(holder, waiter)
+    scene.gate.touch()
+    holder.gives("interrupted", "the lock was lost while the work ran")
 
 
 def exits(scene):
@@ -302,7 +387,9 @@ def is_interrupted(holder, reason=""):
     assert holder.has("told"), "the work was not told"
 
 
-ENDS = rows(stalls, stuck, forks, cancelled_work, beside_lead, transfer, pause, cancelled_wait, exits, no_descriptor)
+ENDS = [*rows(blocks_too_long, ways=("Node",)), *rows(echoed_cancellation, ways=TOLD_OF_CANCELLATION),
+        *rows(stalls, stuck, error_after_loss, forks, cancelled_work, beside_lead, transfer, pause, cancelled_wait,
+              exits, no_descriptor)]
 
 
 # --- What affects a whole host. The cells of one row share it ---
@@ -314,14 +401,17 @@ def drain(scene):
     scene.together()
     finishes(holder)
     assert all(order.wait() == 0 for order in scene.hosts.drains)
-    tries_in_vain(scene, "drained")
+    tries_in_vain(scene, "drained", "drained")
     waiter = scene.lock()
     scene.together(lambda: [host.cli("undrain") for host in scene.hosts.own.values()])
     waiter.succeeds()
 
 
 def new_names(scene):
-    """The five programs of a host ask for far more new names at once than a burst allows."""
+    """The five programs of a host ask for far more new names at once than the burst of 64.
+
+    Each round has more try-locks than the limit admits in their 5 s.
+    """
     def take(count, **options):
         return [scene.lock(name=f"{scene.cell.name}-{next(numbers)}", **options) for _ in range(count)]
 
@@ -330,44 +420,60 @@ def new_names(scene):
     scene.together()
     patient = take(12)
     for _ in range(TRIES):
-        given = [call.until("gives").text for call in take(12, timeout=0)]
-        if any(re.match("timeout .* 8 new names a second.*: hash the entities", text) for text in given):
+        if refused := [call for call in take(48, timeout=0) if call.has_timed_out("limit")]:
             break
     else:
-        raise AssertionError("no try-lock has named the limit and the cure")
+        raise AssertionError("no try-lock has met the limit")
+    for call in refused:
+        waited = call.gives_up("limit", "(8 new names a second, after a burst of 64: hash the entities|fewer threads)")
+        assert waited >= 4.99, "a try-lock takes the limit for a holder"
     for call in patient:
         call.succeeds()
-    scene.assert_silent()
+    # Hundreds of calls at once can keep the daemon of a small machine from answering for a second.
+    assert all("does not answer" in line for line in scene.record.logged), scene.record.logged
 
 
 def lost_majority(scene):
     others = scene.hosts.best, scene.hosts.other["voter"]
-    _outage(scene, lambda: [host.pause() for host in others], lambda: [host.resume() for host in others])
+    _outage(scene, "no_majority", lambda: [host.pause() for host in others],
+            lambda: [host.resume() for host in others])
 
 
 def stopped_daemon(scene):
     own = scene.hosts.own.values()
-    _outage(scene, lambda: [host.stop() for host in own], lambda: [host.start() for host in own])
+    _outage(scene, "no_daemon", lambda: [host.stop() for host in own], lambda: [host.start() for host in own])
 
 
 def killed_daemon(scene):
     own = scene.hosts.own.values()
-    _outage(scene, lambda: [host.kill() for host in own], lambda: [host.start() for host in own])
+    _outage(scene, "no_daemon", lambda: [host.kill() for host in own], lambda: [host.start() for host in own])
 
 
-def _outage(scene, begin, end):
-    """One work asks whether it may act, and one waits to be told. A call that has not begun waits through it all."""
+def frozen_daemon(scene):
+    own = scene.hosts.own.values()
+    _outage(scene, "no_daemon", lambda: [host.pause() for host in own], lambda: [host.resume() for host in own])
+
+
+def _outage(scene, reason, begin, end):
+    """One work asks whether it may act, and one waits to be told. A call that has not begun waits through it all.
+
+    Another call hears of the holder first, and gives up during the outage, which is its reason by then.
+    """
     holders = scene.hold(), scene.hold("sleep", name=f"{scene.cell.name}-asleep")
     waiter = scene.lock()
     waiter.until("asks")
+    scene.together()
+    hasty = scene.lock(timeout=scene.hosts.lease + 15)
+    scene.until_waits(scene.host, calls=3)
     scene.together(begin)
     for holder in holders:
         is_interrupted(holder)
+    hasty.gives_up(reason)
     scene.together(end)
     waiter.succeeds()
 
 
-OF_HOSTS = [rows(story) for story in (drain, new_names, lost_majority, stopped_daemon, killed_daemon)]
+OF_HOSTS = [rows(story) for story in (drain, new_names, lost_majority, stopped_daemon, killed_daemon, frozen_daemon)]
 TABLE = [*QUICK, *ASLEEP, *ORDINARY, *ENDS, *itertools.chain(*OF_HOSTS)]
 
 
