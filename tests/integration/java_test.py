@@ -33,6 +33,20 @@ public class Server {
 LOCK = """import bellwether.*; import java.time.Duration;
 public class Stock { public static void main(String[] args) { %s System.out.println(result); } }"""
 
+# Prints why its waits for a lock, a job and a service have given up.
+WAITS = """import bellwether.*; import java.time.Duration; import java.util.concurrent.Callable;
+public class Waits {
+    static Election named(String name) { return Election.named(name).timeout(Duration.ofSeconds(3)); }
+    static void show(Callable<?> wait) throws Exception {
+        try { wait.call(); } catch (BellwetherException e) { System.out.println(e.code() + " for " + e.reason()); }
+    }
+    public static void main(String[] args) throws Exception {
+        show(() -> named("stock").tryLock(lock -> { }));
+        show(() -> named("report").once(Duration.ofDays(1), job -> { }));
+        show(() -> { named("jobs").lead(lead -> { }).await(); return null; });
+    }
+}"""
+
 # Its work waits for a socket in a virtual thread, as the driver of a database does. It compiles with Java 17.
 READER = """import java.net.*; import java.util.concurrent.*;
 public class Reader {
@@ -223,6 +237,19 @@ class Locks(_Java):
     def test_the_end_and_the_pauses_of_a_wait_follow_the_lines_of_the_daemon(self):
         java.javac("-cp", self.classes, "-d", self.classes, DRIVERS / "LockWaitTest.java")
         run(*java.JAVA, "-cp", self.classes, "bellwether.LockWaitTest")
+
+
+class Reasons(_Java):
+    def test_each_kind_of_wait_names_a_lost_majority_and_a_missing_daemon(self):
+        source = self.folder() / "Waits.java"
+        source.write_text(WAITS)
+        java.javac("-cp", self.classes, "-d", self.classes, source)
+        a, b = self.mesh("a b", lease=3)
+        for stopped, reason in (b, "no_majority"), (a, "no_daemon"):
+            stopped.stop()
+            waits = self.start(a, "Waits")
+            self.assertEqual(waits.wait(), 0)
+            self.assertEqual(re.findall("(?m)^timeout for (.*)", waits.output()), 3 * [reason], waits.output())
 
 
 class Troubles(_Java):
