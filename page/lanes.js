@@ -63,6 +63,8 @@ function drawLanes(plot, drawing, election, view) {
   }, svg('title', {}, title));
 
   const away = drawing.away.filter(inView);
+  // A thin line says that its node does not lead, so it begins only where the changes of leader are known.
+  const known = { ...view, from: Math.max(view.from, election.since ?? 0) };
   const led = election.led.filter(inView);
   const gaps = election.gaps.filter(inView);
   const marks = drawing.marks.filter((mark) => laneOf(mark.node) >= 0 &&
@@ -76,7 +78,7 @@ function drawLanes(plot, drawing, election, view) {
       width: Math.max(x(gap.until) - x(gap.from), 2),
       height: bottom - roomAbove,
     }, svg('title', {}, words(gap)))),
-    ...drawing.nodes.flatMap((node) => lives(node, away, view)).map((time) => bar('lives', 2, time, time.node)),
+    ...drawing.nodes.flatMap((node) => lives(node, away, known)).map((time) => bar('lives', 2, time, time.node)),
     ...led.map((time) => bar(time.shards ? 'leads shares' : 'leads', 16, time, ledText(time)))
       .map((each, index) => (election.owners ? coloured(each, drawing, led[index].node) : each)),
     // It is away, and its last deadline runs on.

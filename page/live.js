@@ -131,6 +131,7 @@ function electionOf(election, allChanges, now) {
   if (first && since < until) led.push({ node: first, from: since, until, token });
   return {
     name: election.name,
+    since,
     text: noteOfOlder(since, election.name),
     led,
     gaps,

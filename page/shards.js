@@ -121,5 +121,5 @@ function timelineOfSet(set, allEvents, now, nodes) {
   }
   const since = knownSince(allEvents);
   holdSince(since);
-  return { name: set.name, text: noteOfOlder(since, set.name), led, gaps, changes, marks, isSet: true };
+  return { name: set.name, since, text: noteOfOlder(since, set.name), led, gaps, changes, marks, isSet: true };
 }
