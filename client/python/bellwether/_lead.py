@@ -51,8 +51,17 @@ def lead(election: str, *, metadata: Mapping[str, object] | None = None, priorit
     A standby whose event loop is blocked gives its grant back after 5 s, and stands again when the loop runs.
     """
     pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
-    asked = request(election, metadata, priority=priority, forks=int(forks), grace_ms=pace.grace_ms, **pace.promises)
-    return Lead(asked, run_dir, timeout, pace, stop)
+    return Lead(request_to_lead(election, metadata, priority, forks, pace), run_dir, timeout, pace, stop)
+
+
+def request_to_lead(election: str, metadata: Mapping[str, object] | None, priority: int | None, forks: bool,
+                    pace: Pace) -> Request:
+    return request(election, metadata, priority=priority, forks=int(forks), grace_ms=pace.grace_ms, **pace.promises)
+
+
+def check_event(stop: Stop) -> None:
+    if stop is not None and not callable(getattr(stop, "is_set", None)):
+        raise TypeError(f"stop must be a threading.Event, or in async code an asyncio.Event, not {stop!r}")
 
 
 class Offer(NamedTuple):
@@ -80,8 +89,7 @@ class Lead(Leadership):
     def __init__(self, asked: Request, run_dir: Folder, timeout: float | None = None, pace: Pace = Pace(),
                  stop: Stop = None) -> None:
         super().__init__(asked.election, pace)
-        if stop is not None and not callable(getattr(stop, "is_set", None)):
-            raise TypeError(f"stop must be a threading.Event, or with `async with` an asyncio.Event, not {stop!r}")
+        check_event(stop)
         self._request = asked
         self._run_dir = run_dir
         self._wait = Wait(limit("timeout", timeout))
@@ -120,7 +128,7 @@ class Lead(Leadership):
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
                  trace: TracebackType | None) -> None:
-        outcome = {} if error is None or self.reason else outcome_of(error)  # Work that had to stop has not failed.
+        outcome = self._outcome_after(error)
         if error is not None and is_orderly(error):
             self._part(outcome)
         else:
@@ -149,6 +157,14 @@ class Lead(Leadership):
         """Returns the reason when the leadership ends."""
         with _threads.waking_loop():
             return await super().ended()
+
+    def _outcome_after(self, error: BaseException | None) -> Outcome:
+        return {} if error is None or self.reason else outcome_of(error)  # Work that had to stop has not failed.
+
+    def _catch_up(self) -> None:
+        """Makes `reason` true. After a stall, the thread that reads may not have heard of the end yet."""
+        if not self.seconds_left():
+            self.may_act()
 
     def _start(self, wake: Callable[[], object]) -> None:
         self._claim()
@@ -420,6 +436,8 @@ class Lead(Leadership):
         event = heard["event"]
         if event == "extended" and heard["token"] == self.token:
             self._extend(*session.deadlines(heard))
+        elif event in ("granted", "extended"):
+            self._note_newer_token(heard)
         elif event == "revoke":
             self._ask_to_stop(heard["reason"])
         elif event == "lost":

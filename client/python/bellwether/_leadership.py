@@ -8,7 +8,8 @@ import logging
 import math
 import os
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
+from typing import Any
 
 from bellwether import _platform, _threads
 from bellwether._outcome import STUCK, Outcome, is_plain_error
@@ -20,7 +21,7 @@ LATE = 0.1  # Seconds after the last deadline. Work that waits for the end of it
 
 
 class Leadership:
-    """What lead(), once() and lead_shards() give to the work. Any thread may ask it."""
+    """What lead(), lead_service(), once() and lead_shards() give to the work. Any thread may ask it."""
 
     def __init__(self, name: str = "", pace: Pace = Pace()) -> None:
         self.token = 0
@@ -32,6 +33,7 @@ class Leadership:
         self._is_watched = True  # Until the work has returned.
         self._valid_until = 0.0
         self._last_shown = 0.0  # The same, but it stays when the session is lost.
+        self._host_leads_until = -math.inf  # By the deadlines of newer tokens, if those have followed without a gap.
         self._extension_due = 0.0
         self._asked_at = 0.0
         self._grace_ends_at = 0.0
@@ -101,6 +103,14 @@ class Leadership:
             with self._changed:
                 self._changed.notify_all()
 
+    def _note_newer_token(self, heard: Mapping[str, Any]) -> None:
+        """If a hand-over is called off, the daemon grants this process a new token, while the old work may still run.
+
+        No other leader can begin as long as each deadline is sent before the last one has passed.
+        """
+        if heard["clock_ns"] / 1e9 < max(self._last_shown, self._host_leads_until):
+            self._host_leads_until = heard["valid_until_ns"] / 1e9
+
     def _may_go_on_after(self, error: BaseException | None) -> bool:
         """Whether parts of the work may still run, now that its block or function has ended."""
         return error is not None and not (self._pace.release_on_error and is_plain_error(error))
@@ -131,7 +141,9 @@ class Leadership:
             was_watched, self._is_watched = self._is_watched, False
             self._changed.notify_all()
         late = _platform.now() - self._last_shown
-        if self._has_begun and was_watched and self.reason and late > LATE:
+        # Stuck work gives its newest token back, whatever the deadline of that token is.
+        is_alone = self._outcome is not STUCK and _platform.now() - self._host_leads_until <= LATE
+        if self._has_begun and was_watched and self.reason and late > LATE and not is_alone:
             log.warning("the work of %s has returned %.1f s after its last deadline (%s), so it may have run beside "
                         "the next leader", self._name, late, self.reason)
 

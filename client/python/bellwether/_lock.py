@@ -73,8 +73,7 @@ class Lock(Lead):
             super().__exit__(kind, error, trace)
             return
         try:
-            if not self.seconds_left():  # After a stall, the thread that reads may not have heard of the end yet.
-                self.may_act()
+            self._catch_up()
         finally:
             reason = self.reason
             is_released = self._leave(has_stopped=True)

@@ -12,6 +12,7 @@ from datetime import timedelta
 
 from bellwether import _platform, _threads
 from bellwether._http import UnknownParameter
+from bellwether._lead import Stop, check_event
 from bellwether._leadership import log
 from bellwether._node import Error, Folder, find
 from bellwether._outcome import is_from_signal
@@ -66,9 +67,14 @@ def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
 
 async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], Awaitable[object]], *,
                             metadata: Mapping[str, object] | None = None, forks: bool = False,
-                            run_dir: Folder = None, stuck_after: float | None = None, exit_when_stuck: bool = False,
-                            grace: float | timedelta | None = None, release_on_error: bool = False) -> None:
-    """The same with a task for each shard. Cancel it to end it: it ends each leadership, and waits for the tasks."""
+                            run_dir: Folder = None, stop: Stop = None, stuck_after: float | None = None,
+                            exit_when_stuck: bool = False, grace: float | timedelta | None = None,
+                            release_on_error: bool = False) -> None:
+    """Like lead_shards(), with a task for each shard. `stop` may be a threading.Event or an asyncio.Event.
+
+    After `stop` or a cancellation, the call ends each leadership, and waits for the tasks.
+    """
+    check_event(stop)
     loop = asyncio.get_running_loop()
     tasks: set[asyncio.Task[None]] = set()  # The loop does not keep them alive.
 
@@ -94,9 +100,14 @@ async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], 
 
     pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
     candidacy = _Candidacy(election, shards, metadata, forks, run_dir, pace, begin)
+    done = asyncio.wrap_future(_threads.start(candidacy.run))
     try:
-        await _threads.aside(candidacy.run)
+        while not (stop and stop.is_set()):
+            await asyncio.wait([done], timeout=_threads.LOOK_EVERY)
+            if done.done():
+                return done.result()
     finally:
+        done.cancel()  # The thread goes on until leave(), and must then not call into a loop that is closed.
         candidacy.ask_to_stop()  # At once: a loop that ends cancels the tasks of the shards, too, and none has failed.
         await _threads.clean_up(candidacy.leave, may_block=candidacy.is_idle)
 

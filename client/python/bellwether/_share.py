@@ -168,9 +168,11 @@ class Share:
         event = heard["event"]
         if event == "extended":
             self._extend(heard["shards"], *session.deadlines(heard))
+            self._tell_older_work(heard["shards"], heard)
         elif event == "granted":
             self._take(heard["shard"], heard["token"], heard.get("nominal", False))
             self._extend([heard["shard"]], *session.deadlines(heard))
+            self._tell_older_work([heard["shard"]], heard)
         elif event == "revoke":
             lead = self._held.get(heard["shard"])
             if lead and lead.token == heard["token"]:
@@ -204,6 +206,11 @@ class Share:
                     self._working[shard], self._has_worked = lead, True
                     self._await_first_sign(lead)
                     self._begin(lead)
+
+    def _tell_older_work(self, shards: Iterable[int], heard: dict[str, Any]) -> None:
+        for shard in shards:
+            if (lead := self._working.get(shard)) and self._held.get(shard, lead) is not lead:
+                lead._note_newer_token(heard)
 
     def _await_first_sign(self, lead: Shard) -> None:
         if self._stream and self._stream[0].reports_start:

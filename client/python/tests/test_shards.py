@@ -74,6 +74,20 @@ class ShardsTest(unittest.IsolatedAsyncioTestCase):
         with self.assertRaisesRegex(ValueError, "stands for 240 shards"):
             self.node.grant()
 
+    async def test_each_kind_of_event_ends_the_async_call_after_its_tasks(self):
+        async def work(lead):
+            stop.set()
+            reasons.append(await lead.ended())
+
+        for event in asyncio.Event, threading.Event:
+            stop, reasons = event(), []
+            call = asyncio.create_task(
+                bellwether.lead_shards_async("orders", 12, work, run_dir=self.node.run_dir, stop=stop))
+            token = await asyncio.to_thread(self.node.grant, shard=3)
+            await asyncio.wait_for(call, PATIENCE)
+            self.assertEqual((reasons, self.node.has_stopped(token)), (["left"], True))
+            await asyncio.to_thread(eventually, lambda: not self.node._candidates)
+
     async def test_a_cancelled_call_waits_for_its_tasks(self):
         leads, may_return = asyncio.Queue(), asyncio.Event()
 
