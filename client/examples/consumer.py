@@ -6,9 +6,7 @@ Usage: consumer.py DATABASE
 DATABASE is a connection string. It needs psycopg 3, the package for Python, and the tables of docs/recipes.md.
 """
 
-import signal
 import sys
-import threading
 
 import psycopg
 
@@ -41,8 +39,5 @@ def consume(lead: bellwether.Shard) -> None:
 if __name__ == "__main__":
     if len(sys.argv) != 2:
         sys.exit(__doc__)
-    stop = threading.Event()
-    for number in signal.SIGTERM, signal.SIGINT:
-        signal.signal(number, lambda *_: stop.set())
     # The function starts no thread, and an exception closes its connection. So the next owner need not wait.
-    bellwether.lead_shards("orders", SHARDS, consume, stop=stop, release_on_error=True)
+    bellwether.lead_shards("orders", SHARDS, consume, stop=bellwether.stop_at_signals(), release_on_error=True)

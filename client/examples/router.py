@@ -11,7 +11,6 @@ from __future__ import annotations
 
 import http.client
 import itertools
-import signal
 import sys
 import threading
 import time
@@ -74,8 +73,6 @@ class Request(BaseHTTPRequestHandler):
 if __name__ == "__main__":
     if len(sys.argv) != 2 or not (port := sys.argv[1].rpartition(":")[2]).isdigit():
         sys.exit(__doc__)
-    stop = threading.Event()
-    for each in signal.SIGTERM, signal.SIGINT:
-        signal.signal(each, lambda *_: stop.set())
+    stop = bellwether.stop_at_signals()
     threading.Thread(target=ThreadingHTTPServer(("", int(port)), Request).serve_forever, daemon=True).start()
     bellwether.lead_shards("tickets", SHARDS, own, metadata={"address": sys.argv[1]}, stop=stop)

@@ -7,7 +7,6 @@ Usage: service.py RUN_DIR ELECTION
 import os
 import signal
 import sys
-import threading
 import time
 
 import msgpack
@@ -25,11 +24,11 @@ def now_ns() -> int:
     return time.clock_gettime_ns(7)  # CLOCK_BOOTTIME. Some builds of Python lack that name.
 
 
-stop = threading.Event()
+stop_signals: list[int] = []  # Not a threading.Event: its set() takes a lock, which can hang a handler.
 for number in signal.SIGTERM, signal.SIGINT:
-    signal.signal(number, lambda *_: stop.set())
+    signal.signal(number, lambda received, _: stop_signals.append(received))
 token, valid_until_ns, stands, next_word = 0, 0, False, time.monotonic()
-while not stop.is_set():
+while not stop_signals:
     if time.monotonic() >= next_word:
         say("alive") if stands else say("campaign", election=sys.argv[2])
         stands, next_word = True, time.monotonic() + 1

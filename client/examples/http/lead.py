@@ -2,7 +2,6 @@
 import json
 import signal
 import sys
-import threading
 import time
 from http.client import HTTPConnection, HTTPResponse
 from socket import AF_UNIX, socket
@@ -18,9 +17,9 @@ def post(path: str) -> HTTPResponse:
     return node.getresponse()
 
 
-stop = threading.Event()
+stop_signals: list[int] = []  # Not a threading.Event: its set() takes a lock, which can hang a handler.
 for number in signal.SIGTERM, signal.SIGINT:
-    signal.signal(number, lambda *_: stop.set())
+    signal.signal(number, lambda received, _: stop_signals.append(received))
 token, secret, done = 0, "", 0
 for line in post("/lead/jobs"):
     news = json.loads(line)
@@ -31,7 +30,7 @@ for line in post("/lead/jobs"):
     elif news.get("event") == "revoke":
         token = 0  # First stop, then say so.
         post(f"/lead/jobs/stopped?token={news['token']}&secret={secret}")
-    if stop.is_set():  # A line comes at least every second.
+    if stop_signals:  # A line comes at least every second.
         post(f"/lead/jobs/stopped?secret={secret}" + (f"&token={token}&status=143" if token else ""))
         sys.exit()
     if news.get("token") == token and news["clock_ns"] > done:  # A revoke may be behind the lines of the last step.

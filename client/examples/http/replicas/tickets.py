@@ -10,8 +10,6 @@ within it. It needs the package for Python.
 
 from __future__ import annotations
 
-import contextlib
-import signal
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -39,15 +37,10 @@ class Counter:
             self.count += 1
             return f"{self.lead.token}-{self.count}"
 
-    def stand(self, stop: threading.Event) -> None:
-        while True:
-            with bellwether.lead(ELECTION, metadata={"url": self.url}, run_dir=self.run_dir, stop=stop) as lead:
-                self.use(lead)
-                while not stop.is_set() and not lead.wait(0.1):
-                    pass
-                self.use(None)
-                if stop.is_set():
-                    sys.exit()  # Inside the block, that is a clean stop.
+    def serve(self, lead: bellwether.Lead) -> None:
+        self.use(lead)
+        lead.wait()
+        self.use(None)
 
     def use(self, lead: bellwether.Lead | None) -> None:
         with self.lock:
@@ -83,12 +76,9 @@ def main() -> None:
             self.end_headers()
             self.wfile.write(body)
 
-    stop = threading.Event()
-    for number in signal.SIGTERM, signal.SIGINT:
-        signal.signal(number, lambda *_: stop.set())
+    stop = bellwether.stop_at_signals()
     threading.Thread(target=ThreadingHTTPServer((address, int(port)), Caller).serve_forever, daemon=True).start()
-    with contextlib.suppress(bellwether.Stopped):
-        counter.stand(stop)
+    bellwether.lead_service(ELECTION, counter.serve, metadata={"url": url}, run_dir=counter.run_dir, stop=stop)
 
 
 if __name__ == "__main__":
