@@ -59,6 +59,7 @@ ci_packages=(
     dnsmasq-base                                               # Reloads beside its floating address.
     faketime                                                   # Sets the clock of cron.
     python3-psycopg                                            # For the relay between two databases.
+    python3-starlette uvicorn                                  # Run the Python service under a server.
     nftables                                                   # Drops packets.
     strace                                                     # Lets reads fail.
     libarchive-tools                                           # Has the tar of macOS.

@@ -77,11 +77,11 @@ class Python(packages.Python, Pace, Exceptions, Conformance, harness.TestCase):
     keeps_lead_through_pause = True
 
     def samples(self):
-        return [each for each in self.readme("python") if "FakeNode" not in each]
+        return [each for each in self.readme("python") if "FakeNode" not in each and "lifespan" not in each]
 
     def services(self):
         return [[self.home / "from-archive/.venv/bin/python", "-uc", text] for text in self.samples()
-                if "bellwether.lead(" in text]
+                if "bellwether.lead_service" in text]
 
     def test_its_own_tests_pass_on_python_3_9(self):
         harness.need(str(OLDEST / "python3"))

@@ -36,11 +36,16 @@ def step(lead, seconds):
     time.sleep(seconds)
     note("stop")
 """
-# As uvicorn does, it ends by the signal after its shutdown, so no handler of the exit runs.
-SERVER = """async def serve():
-    task = asyncio.create_task(main())
-    with contextlib.suppress(asyncio.CancelledError, bellwether.Stopped):
-        await task
+# As a new uvicorn does, it ends by the signal after its shutdown, so no handler of the exit runs.
+SERVER = """import asyncio, contextlib, signal, bellwether
+async def serve():
+    stop = asyncio.Event()
+    asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
+    with contextlib.suppress(asyncio.CancelledError):
+        async with bellwether.lead("jobs", stop=stop) as lead:
+            print("with token", lead.token)
+            await stop.wait()
+            raise asyncio.CancelledError
     signal.signal(signal.SIGTERM, signal.SIG_DFL)
     signal.raise_signal(signal.SIGTERM)
 asyncio.run(serve())
@@ -88,7 +93,7 @@ class AsyncioHandOvers(_Signals):
     def test_a_step_in_a_thread_overlaps_no_other_in_20_hand_overs(self):
         mesh = self.mesh("a b c", CONFIG, lease=LEASE)
         job = mesh.job("jobs")
-        text = TIMED_STEP + replaced(python_sample("async with"), WORK.replace("print(", "print, "),
+        text = TIMED_STEP + replaced(python_sample("asyncio.run("), WORK.replace("print(", "print, "),
                                      f"step, lead, {STEP})")
 
         def start(node):
@@ -140,11 +145,11 @@ class Exits(_Signals):
         self.assert_no_death(mesh, election)
 
     def test_python(self):
-        text = replaced(python_sample("with bellwether.lead("), "monotonic() + 1 ", "monotonic() + 3600 ")
+        text = replaced(python_sample("lead_service("), "wait(1)", "wait(3600)")
         self.play(lambda _: (PYTHON, "-uc", text))
 
     def test_asyncio(self):
-        text = replaced(python_sample("async with"), "timeout=1,", "timeout=3600,")
+        text = replaced(python_sample("asyncio.run("), "timeout=1)", "timeout=3600)")
         self.play(lambda _: (PYTHON, "-uc", text))
 
     def test_shards_in_python(self):
@@ -164,7 +169,7 @@ class Exits(_Signals):
                                 f"127.0.0.1:{harness.free_port()}", f"http://{node}"), "tickets", "")
 
     def test_the_first_program_of_a_newcomer(self):
-        text, = manual.blocks("docs/getting-started.md", "python")
+        text = manual.blocks("docs/getting-started.md", "python")[0]
         self.play(lambda _: (PYTHON, "-c", text), sign="token")
 
     def test_the_quick_start_for_zeromq(self):
@@ -208,7 +213,7 @@ class Python(_Example):
         self.play(lambda *_: (PYTHON, "-c", IN_THREAD + text), election)
 
     def test_the_service(self):
-        self.play_text(replaced(python_sample("with bellwether.lead("), WORK, "in_thread(lead)"))
+        self.play_text(replaced(python_sample("lead_service("), WORK, "in_thread(lead)"))
 
     def test_the_shards(self):
         text = replaced(python_sample("lead_shards("), SHARD_WORK, "in_thread(lead)")
@@ -222,13 +227,9 @@ class Python(_Example):
 
 class UnderAServer(_Signals):
     def test_a_task_that_raises_its_cancellation_stops_cleanly(self):
-        self.assertIn("`raise asyncio.CancelledError` in place of `sys.exit()`",
-                      (ROOT / "client/python/README.md").read_text())
-        text = replaced(python_sample("async with"), "sys.exit()", "raise asyncio.CancelledError")
-        text = text[:text.index("\nwith contextlib")] + SERVER
         mesh = a, = self.mesh("a", CONFIG, lease=LEASE)
         for _ in range(2):
-            server = self.start(a, (PYTHON, "-uc", text))
+            server = self.start(a, (PYTHON, "-uc", SERVER))
             server.until_says("with token")
             self.assertEqual(server.stop(), -signal.SIGTERM)
         until(lambda: not a.leads("jobs"), "the leader has left")

@@ -77,7 +77,8 @@ class StopSignals(harness.TestCase):
                           "--shards", "12", *COMMAND)], STOPS, with_worker=True)
 
     def test_python(self) -> None:
-        self.stop_often([(PYTHON, "-Buc", program) for program in examples("python", "python")])
+        self.stop_often([(PYTHON, "-Buc", program) for program in examples("python", "python")
+                         if "lifespan" not in program])  # That one needs a server, which handles the signals.
 
     def test_node(self) -> None:
         harness.need("node")
