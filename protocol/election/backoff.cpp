@@ -30,7 +30,7 @@ void Backoff::forgive(const Context& context) {
         context.decide({.rule = Rule::cool_down_over});
     }
     until_ = long_ago;
-    // One failure stays on record, so the node still holds a pre-vote before its next campaign (7.10, 7.12).
+    // A node that has failed keeps one failure, so it still holds a pre-vote before its next campaign (7.10, 7.12).
     failures_ = std::min(failures_, 1U);
 }
 

@@ -25,8 +25,8 @@ Duration time_for_votes(const Host& host, const Backoff& backoff) {
 }
 
 // How long a candidate waits for its own disk. Voters that have granted it their vote can elect no other node
-// meanwhile, so a first attempt gives up after a few seconds, even if the lease is longer. After a failure, a rehearsal
-// (pre-vote) has tested the disk, so the next attempt gets the whole lease (7.18).
+// meanwhile, so a first attempt gives up after one lease, or after a few seconds if that is sooner. After a failure, a
+// rehearsal (pre-vote) has tested the disk, so the next attempt gets the whole lease (7.18).
 Duration time_for_own_vote(const Params& params, const Backoff& backoff) {
     return backoff.failures() == 0 ? params.brief(params.lease) : params.lease;
 }

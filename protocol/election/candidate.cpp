@@ -46,7 +46,8 @@ void Candidate::count(const Context& context, const VoteReply& reply) {
 }
 
 // Extends the lease by a voter's heartbeat, but only if that heartbeat still shows a vote in this term. The voter may
-// have raised its floor (its least term) since, as after a start with --tokens-above, and that replaces the vote (9.2).
+// have raised its floor (the term that it takes as used up) since, as after a start with --tokens-above, and that
+// replaces the vote (9.2).
 void Candidate::count_support(const Heartbeat& news, const ElectionView& view, Sent echo, Duration worth) {
     if (view.voted == term) {
         lease.count(news.sender, echo, worth);

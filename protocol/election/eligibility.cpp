@@ -29,7 +29,7 @@ Priority Election::configured_priority(NodeId node) const {
 
 // The rank is (priority, id). A session may ask for a lower priority than its node has, but not for a higher one. The
 // election that changes the list of voters runs no work for users, so even a witness (a node of priority 0) gets a
-// priority there (14.7, 17.2).
+// priority there, and a drained node may lead that election, too (14.7, 17.2).
 Rank Election::rank() const {
     if (name_ == voters_election()) {
         return {std::max(host_.setup.own().priority, Priority{1}), host_.self.node};

@@ -2,8 +2,8 @@
 //
 // A session is a local process that wants to lead. The holder is the session that has the fencing token. The holder may
 // act until a deadline, which the daemon extends while the lease lasts. A session may name other processes that do its
-// work, and the daemon kills those just before the deadline. A package is a client library that uses HTTP. Numbers in
-// brackets are rules of docs/internals/rules.md.
+// work. The daemon kills those just before a deadline that it has not extended, unless they were named only to be
+// waited for. A package is a client library that uses HTTP. Numbers in brackets are rules of docs/internals/rules.md.
 #include "protocol/election/holding.hpp"
 
 #include <algorithm>
@@ -114,7 +114,7 @@ void Holding::hear(const SessionEvent& event) {
         note_resignation(holder->session, resign);
         note_kill(*holder, resign.killed_after, resign.overrun);
         if (resign.failure == session::Failure::stuck) note_doubt(*holder);
-        holder->end = SessionEnd::gone;  // The holder has resigned, so it has said itself that nothing acts any more.
+        holder->end = SessionEnd::gone;  // A resignation frees the token at once, even if the work is stuck (17.4).
         release_holder("resigned");
     } else if (sessions_.leave(event.session)) {
         // The clean stop of a waiting session counts, too. The other nodes pass a host over after its failures, and a
@@ -126,8 +126,8 @@ void Holding::hear(const SessionEvent& event) {
 }
 
 // Notes whether the holder was stopped on purpose, so that the status reports no missing service. A stop is clean if
-// the exit status says so, or if the session resigns with no exit status. A process that has only given up waiting, or
-// has left its token unused, has stopped no service (16.5, 17.16).
+// the exit status says so. A resignation without an exit status is clean too, unless the work was killed because its
+// lease was not extended, or the process has only given up its wait and left the token unused (16.5, 17.16).
 void Holding::note_resignation(const Session& session, const SessionResign& resign) {
     if (resign.was_stopped()) sessions_.note_stop();
     const bool is_clean = resign.was_stopped() || (!resign.exit_status && !resign.late && !resign.is_unused);

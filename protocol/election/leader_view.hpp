@@ -37,8 +37,8 @@ struct UnheardLeader {
 [[nodiscard]] UnheardLeader unheard_leader(const Host& host, const Others& others);
 
 // Remembers which of the last leaders have said that their work has stopped, and when the work was last paused. An
-// operator's pause succeeds only if they all have said so. No election depends on this class, whose functions are in
-// pause.cpp (24.10).
+// operator's pause succeeds only if each host that has led since the operator's command has said so. No election
+// depends on this class, whose functions are in pause.cpp (24.10).
 class PauseWatch {
 public:
     // What a leader has said about its work when it stepped down. If two reports on one leadership differ, the later

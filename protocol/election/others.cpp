@@ -1,7 +1,8 @@
 // What this node knows of the other nodes in one election, and which of them could take over from a leader.
 //
-// A node whose leadership or hand-over has failed has to wait: for some time it preempts no leader, and no node lets it
-// campaign first. Numbers in brackets are rules of docs/internals/rules.md.
+// A node has to wait after a hand-over to it has failed, after it has taken over by itself, and after a restart soon
+// after its win. For some time it then preempts no leader, and no node lets it campaign first. Numbers in brackets are
+// rules of docs/internals/rules.md.
 #include "protocol/election/others.hpp"
 
 #include <algorithm>

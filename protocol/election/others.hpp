@@ -80,9 +80,10 @@ public:
     // Whether a worker, or a node that is heard, wants to lead, even if something keeps it from leading now.
     [[nodiscard]] bool is_any_waiting(const Host& host) const;
 
-    // For the status: the nodes that are heard and may lead, in no order. `nodes_stand` says that the nodes themselves
-    // are the candidates, and not their local processes. A node that is not eligible is then listed too, because it
-    // would lead if no other node did, unless an operator has drained it, it shuts down, or it has priority 0.
+    // For the status: the nodes that are heard and could become the leader, in no order. Normally these are the nodes
+    // that call themselves eligible (ready to lead). If `nodes_stand`, the daemons themselves lead this election, and
+    // not their local processes. Then the list also has the nodes that would lead only as a last resort: all others,
+    // except those that an operator has drained (told to lead nothing), that shut down, or that have priority 0.
     [[nodiscard]] std::vector<std::pair<Eligible, Rank>> candidates(const Host& host, bool nodes_stand, Time now) const;
 
     // Whether `heir` is able to take over now: it is eligible and linked, and neither it nor a majority is silent.

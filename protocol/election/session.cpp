@@ -8,7 +8,8 @@ namespace bellwether::protocol {
 
 namespace {
 
-// Whether a session (a local process that wants to lead) may ever get the token. With priority 0 it only waits (17.2).
+// Whether a session (a local process that wants to lead) may get the token. It only waits for as long as its priority
+// is 0 (17.2).
 bool has_priority(const Session& session) { return session.priority.value > 0; }
 
 }  // namespace

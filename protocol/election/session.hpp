@@ -51,7 +51,8 @@ struct Session {
     std::uint32_t metadata_version{};
     Time heard_at{};  // When the daemon last got a message from the session.
     Condition condition{};  // The result of the session's own health check, as the session reports it.
-    bool is_job{};  // A scheduled job: it ends by itself, and would not be repeated on another host.
+    // A scheduled job ends by itself. If a hand-over interrupted the job, no other host would repeat that run.
+    bool is_job{};
     // Until then this host does not campaign while a host of higher priority may still get such a session (7.16).
     Time patient_until = long_ago;
     bool is_service{};

@@ -2,7 +2,7 @@
 // thousand quiet elections cost little. core/node_sleep.cpp does the waking.
 //
 // An election sleeps through each heartbeat in which a peer repeats what it last said about that election. Such a
-// heartbeat only moves three times forward: when the peer was last heard, the last event, and the end of the lease. So
+// heartbeat only advances three values: when the peer was last heard, the last event, and the end of the lease. So
 // on waking, the election reads only the last heartbeat of each peer.
 //
 // A peer is linked for as long as its acknowledgement of this node's heartbeats lasts. Numbers in brackets are rules of
@@ -99,8 +99,8 @@ void Election::extend_in_sleep(Time until) {
 }
 
 // Whether a heartbeat that repeats a peer's last one would change nothing, so that the election can sleep through it.
-// That needs two things: no campaign or hand-over is under way, and this voter supports the node that leads, or is free
-// while no node campaigns or leads.
+// No campaign or hand-over may be under way. A follower must support the node that leads, or be free while no node
+// campaigns or leads. A leader's lease must end with its links, and no process or better node may wait for the leader.
 bool Election::is_steady() const {
     if (std::holds_alternative<Candidate>(role_) || departure_ || may_since_ || successor_.is_asked() ||
         heir_wait_until_ > host_.now || !has_heard_all()) {

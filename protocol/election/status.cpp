@@ -202,8 +202,8 @@ bool Election::keeps_service_from_its_name() const {
 }
 
 // Whether the work is a service that is meant to run. That is forgotten after an idle hour without a session, even in a
-// configured election, which itself is never forgotten. Otherwise the status would miss a removed service for
-// ever (16.5).
+// configured election, which itself is never forgotten. Otherwise the status would report a removed service as missing
+// for ever (16.5).
 Service Election::service() const {
     return sessions_.empty() && host_.now >= forgotten_from() ? Service::no : service_.service();
 }

@@ -113,8 +113,8 @@ std::uint64_t Voter::vote_for_self(Host& host, Term term, Sent since) {
 }
 
 // Stores a vote for a leader whose election this voter has missed. The term is won already, so this vote decides
-// nothing. But if the voters that did decide lose their disks, this voter still knows the term, and no later leader
-// uses the term again (4.6).
+// nothing. But if the voters that did decide lose their disks, this voter still knows the term. Once they hear this
+// voter, they do not use the term again (4.6, 6.8).
 void Voter::catch_up(Host& host, const Others& others) {
     for (const auto& [id, node] : others.all()) {
         if (node.view.stands == Stands::leading) catch_up_with(host, {id, node.incarnation}, node.view.term);

@@ -31,8 +31,8 @@ struct Binding {
 
 class Voter {
 public:
-    // A voter without a record of this election acts as if it had already voted in each term up to `floor`, the least
-    // term of its host. It may have voted in those terms and dropped the record since (13.1).
+    // A voter without a record of this election acts as if it had already voted in each term up to `floor`. It may
+    // have voted in those terms and dropped the record since (13.1).
     explicit Voter(Term floor) : term_(floor), disk_term_(floor) {}
     void restore(const ElectionRecord& record);
 

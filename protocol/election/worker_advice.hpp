@@ -29,7 +29,7 @@ public:
         bool takes_sessions{};
         Token highest_claim{};
     };
-    // This voter's own standing as a candidate. If it outranks the workers, it leads itself and advises none.
+    // This voter's own standing as a candidate. If it is eligible and outranks the best worker, it advises none.
     struct Own {
         Eligible eligible{};
         Rank rank{};

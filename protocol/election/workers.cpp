@@ -44,8 +44,8 @@ void Election::hear_worker(const Life& life, const ElectionView& view) {
         inherit_hold(view);
         service_.hear(view, true, true);
     } else if (view.remarks.shards != 0 && known_leader().node == nobody) {
-        // The voter notes the number of shards even before any worker leads, so that the status shows new split work as
-        // one row from the start.
+        // Work may be split into shards, each with an election of its own. The voter notes their number even before any
+        // worker leads. Otherwise the status would at first list each shard apart, instead of one row for them all.
         service_.hear(view, false, false);
     }
 }

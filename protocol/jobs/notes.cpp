@@ -113,7 +113,7 @@ void Jobs::add_to(Status& status, Moment now, const std::optional<ElectionName>&
         auto job = summarize(records, leading(election), setup_, now.time_of_day, overdue_after, status.workers);
         if (!job) continue;
         job->is_uncertain = is_uncertain;
-        // A job cannot succeed while it is paused. So its time without a success counts from the end of the last pause,
+        // A job cannot start while it is paused. So its time without a success counts from the end of the last pause,
         // or the job would be overdue as soon as it is resumed (24.5).
         if (const auto resumed = resumed_at(ledger_, election)) {
             const Seconds since = std::max(now.time_of_day - *resumed, Seconds{});

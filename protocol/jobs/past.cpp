@@ -61,7 +61,7 @@ bool Past::is_overdue_in(const Slot& slot) const {
 }
 
 // Why a call may not make up for this past slot. The records must show that the slot has not succeeded, or the job
-// could do its work twice (19.14).
+// could do its work twice. Only with `--again` may the result of a run be unknown (19.14).
 std::optional<Hindrance> Past::objection_to(const Slot& slot, const Setup& setup, Doubt doubt) const {
     const Record* newest = Outline{records, now}.to_repeat();
     if (newest == nullptr) return final_refusal("not_known", "no run of this job is on record: check its name");

@@ -16,8 +16,8 @@ inline constexpr std::size_t max_elections_of_workers = max_elections * 9 / 10;
 // For at most this long after a voter has begun to serve workers, it is not ready while a leading worker has not
 // reached it. Otherwise the restart of the next voter could take that worker's majority (21.12).
 inline constexpr Duration workers_are_awaited_for = 60s;
-// A worker that the voters have not accepted for this long begins anew, because the mesh was probably founded
-// anew (21.13).
+// A worker that leads nothing starts afresh if, for this long, it has heard voters whose mesh, list or terms do not fit
+// its own, and no majority has accepted it. The mesh was then probably founded anew (21.13).
 inline constexpr Duration stranded_after = 60s;
 // Each may bring 1 KiB of metadata, and all must fit into one heartbeat. Shards do not count: a set shares its
 // metadata.
