@@ -8,12 +8,14 @@ from __future__ import annotations
 import contextlib
 import os
 import signal
+import subprocess
 import time
 from collections.abc import Callable
 
 import harness
 from harness import PYTHON, Act, Node, Process, manual, until
 from harness.process import Word
+from integration.clients.fake import order
 from integration.script_examples_test import STEP, TIMED_STEP, WORK, python_sample
 from integration.spring_test import replaced
 
@@ -153,6 +155,25 @@ class ErrorUnderUvicorn(harness.TestCase):
         self.assertRegex(failing.output(), "(?s)the work of jobs has failed.*ZeroDivisionError")
         a.until_finding("job_failed")
         b.spawn(*under_uvicorn(self, python_sample("lifespan"))).until_says("with token")
+
+
+class CalledOffHandOver(harness.TestCase):
+    def test_a_slow_step_is_not_warned_of_while_its_host_keeps_the_lease(self) -> None:
+        a, b = self.mesh("a b", CONFIG, lease=3)
+        step = 'print("begun", lead.token); lead.wait(); print("asked"); input()'
+        text = replaced(replaced(python_sample("lead_service("), WORK, step), "stop=", "grace=60, stop=")
+        service = a.spawn(PYTHON, "-uc", text, stdin=subprocess.PIPE)
+        service.until_says("begun")
+        successor = b.spawn("bellwether", "run", "--election", "jobs", "--", "sleep", "600")
+        until(lambda: len(a.election("jobs")["candidates"]) == 2, "b could take over")
+        transfer = a.spawn("bellwether", "transfer", "b", "--election", "jobs")
+        service.until_says("asked")
+        successor.stop()
+        transfer.wait()
+        harness.holds(lambda: a.leads("jobs"), "a leads beyond the last deadline of the step", 5)
+        order(service, "return")
+        until(lambda: service.output().count("begun") == 2, "the work begins again")
+        self.assertNotIn("beside the next leader", service.output())
 
 
 class Guide(harness.TestCase):
