@@ -149,6 +149,13 @@ class SyncTest(unittest.TestCase):
         call.result(PATIENCE)
         self.assertEqual((self.exception.call_count, self.node.reports), (2, [("ended", "143")]))
 
+    def test_release_on_error_does_not_cover_an_error_after_stop(self) -> None:
+        call, _ = self.start(release_on_error=True), self.grant()
+        self.stop.set()
+        self.end_work(lambda: 1 / 0)
+        call.result(PATIENCE)
+        self.assertEqual(self.node.reports, [("ended", "143")])
+
     def test_the_grace_begins_with_stop(self) -> None:
         _, lead = self.start(grace=7200, stuck_after=3600), self.grant()
         self.stop.set()
