@@ -15,9 +15,9 @@ function hosts(all) {
 }
 
 // A lock that no other host waits for needs no leader after its holder.
-function losesWork(successions, { elections }) {
+function losesWork(successions, { elections }, leavesMajority = true) {
   const isUnwanted = ({ lock, leader, candidates, ready_workers: workers }) =>
-    lock && !workers && candidates.every((name) => name === leader);
+    leavesMajority && lock && !workers && candidates.every((name) => name === leader);
   const unwanted = new Set(elections.filter(isUnwanted).map(({ name }) => name));
   return successions.some(({ election, next }) => next === null && !unwanted.has(election));
 }
@@ -53,7 +53,7 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
       hears: !isHeard(host) ? '' : isAlone ? 'no other voter' :
         missed.length === 0 ? 'all others' : `all but ${joined(missed, Infinity)}`,
       failure: !hasForecast ? '' : failureOf(successions, status, shards),
-      isRisk: losesWork(successions, status),
+      isRisk: losesWork(successions, status, !host.voter || status.linked > status.quorum),
     };
   });
 }

@@ -107,7 +107,7 @@ const endOf = ({ unix_ms: at, gap_us: gap, leader }) => at * millisecond - (lead
 // /mesh has only the newest changes of all elections together, so a busy lock can push out those of other work. If the
 // list is full, the page knows no leader from before its oldest entry.
 const mostChanges = 100;
-const knownSince = (all) => (all.length < mostChanges ? 0 : all.at(-1).unix_ms * millisecond);
+const knownSince = (all, isFull = all.length >= mostChanges) => (isFull ? all.at(-1).unix_ms * millisecond : 0);
 const noteOfOlder = (since, name) => (since === 0 ? '' :
   `This page knows no change before ${moment(since)}. \`bellwether history --election ${name}\` has more.`);
 

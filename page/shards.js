@@ -119,7 +119,9 @@ function timelineOfSet(set, allEvents, now, nodes) {
       view: { from: end - margin, until: at + margin, zero: end, told: [] },
     });
   }
-  const since = knownSince(allEvents);
+  // The list of events also ends before it would have more than 512 moves, and one event can move 256 shards.
+  const mayLackMoves = allEvents.flatMap(({ moves }) => moves).length > 512 - 256;
+  const since = knownSince(allEvents, mayLackMoves || allEvents.length >= mostChanges);
   holdSince(since);
   return { name: set.name, since, text: noteOfOlder(since, set.name), led, gaps, changes, marks, isSet: true };
 }

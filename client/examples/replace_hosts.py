@@ -68,6 +68,14 @@ def check_whole(host: str) -> None:
     ask(host, "forecast")
 
 
+def check_elections(host: str) -> None:
+    """As check_whole(), but scheduled jobs may need this host, because the next one to be replaced has a full disk."""
+    check_votes(host)
+    forecast = json.loads(ask(host, "forecast", "--json", accepted=(0, 1)))
+    if forecast["without_leader"] or forecast["survivable_failures"] == 0:
+        ask(host, "forecast")  # It fails, and says why.
+
+
 def check_replaced(host: str, before: Any) -> None:
     """The command may return while the old host still runs, and a wrong image may start a mesh of its own."""
     status = status_of(host)
@@ -76,7 +84,7 @@ def check_replaced(host: str, before: Any) -> None:
     for key in ("cluster", "node", "voter_list"):
         if status[key] != before[key]:
             raise Obstacle(f"{host} has come back with the {key} {status[key]}, instead of {before[key]}")
-    check_whole(host)
+    check_elections(host)
 
 
 def wait_for(check: Callable[[], None], seconds: float = WAIT_SECONDS) -> None:

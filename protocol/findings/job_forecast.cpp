@@ -31,19 +31,21 @@ bool does_majority_agree(const std::vector<VoterClock>& clocks, std::size_t quor
     return std::ranges::any_of(clocks, [&](const VoterClock& each) { return count_agreeing(clocks, each) >= quorum; });
 }
 
-}  // namespace
+// The voters that are up, divided by whether they can write a record.
+struct JobVoters {
+    std::vector<VoterClock> writers;
+    std::vector<std::string> troubles;  // Of the other voters.
+};
 
-std::vector<std::string> why_jobs_need(const Status& status, const std::string& voter) {
-    if (status.jobs.empty()) return {};
-    std::vector<std::string> troubles;
-    std::vector<VoterClock> writers;  // Of the voters that can write a record.
+JobVoters job_voters(const Status& status) {
+    JobVoters found;
     const auto add = [&](const std::string& name, const SelfReport& report, std::uint64_t unix_s) {
         if (std::ranges::count(report.troubles, "disk_full", &Trouble::code) > 0) {
-            troubles.push_back("the disk of " + name + " is full");
+            found.troubles.push_back("the disk of " + name + " is full");
         } else if (std::ranges::count(report.troubles, "disk_fails", &Trouble::code) > 0) {
-            troubles.push_back("the disk of " + name + " cannot be written");
+            found.troubles.push_back("the disk of " + name + " cannot be written");
         } else {
-            writers.push_back({name, unix_s == 0 ? status.unix_s : unix_s});  // An old daemon does not tell its time.
+            found.writers.push_back({name, unix_s == 0 ? status.unix_s : unix_s});  // An old daemon tells no time.
         }
     };
     if (status.voter && !status.new_state) add(status.name, status.report, status.unix_s);
@@ -51,6 +53,20 @@ std::vector<std::string> why_jobs_need(const Status& status, const std::string& 
         const bool is_up = status.hears(peer) && !peer.is_silent && !peer.leaving;
         if (peer.voter && is_up && (peer.votes || !peer.new_state)) add(peer.name, peer.report, peer.unix_s);
     }
+    return found;
+}
+
+}  // namespace
+
+bool do_jobs_lack_majority(const Status& status) {
+    return !status.jobs.empty() && !does_majority_agree(job_voters(status).writers, status.quorum);
+}
+
+std::vector<std::string> why_jobs_need(const Status& status, const std::string& voter) {
+    if (status.jobs.empty()) return {};
+    JobVoters voters = job_voters(status);
+    const std::vector<VoterClock>& writers = voters.writers;
+    std::vector<std::string> troubles = std::move(voters.troubles);
     std::vector<VoterClock> others = writers;
     std::erase_if(others, [&](const VoterClock& each) { return each.voter == voter; });
     if (!does_majority_agree(writers, status.quorum) || does_majority_agree(others, status.quorum)) return {};

@@ -9,6 +9,8 @@
 
 namespace bellwether::protocol {
 
+[[nodiscard]] bool do_jobs_lack_majority(const Status& status);
+
 // The troubles of other voters that make the scheduled jobs depend on this voter, such as "the disk of c is full".
 // There are none if the jobs can spare the voter. There are none either if the jobs lack their majority already,
 // because a repair must remain possible then.

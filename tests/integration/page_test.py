@@ -290,6 +290,18 @@ class Shards(_Page):
         until(lambda: "shards of orders: " in b.log(), "the log tells events")
         self.expect_quiet(origin)
 
+    def test_a_large_set_that_pushes_its_own_past_out_leaves_no_false_owner(self):
+        a, = self.mesh("a", http=True)
+        for starts in range(1, 4):
+            stream = a.stream("/lead/orders?shards=200")
+            until(lambda: len(stream.named("granted")) == 200, "a owns all shards")
+            until(lambda: len(a.http("/mesh").json["shard_events"]) >= min(starts, 2), "the event is on record")
+            if starts < 3:
+                stream.close()
+                until(lambda: not any(a.status()["shard_sets"][0]["owners"]), "the shards are free")
+        self.browser.open(f"http://127.0.0.1:{a.http_port}/")
+        self.browser.wait_for("document.body.innerText.includes('bellwether history --election orders has more')")
+
     def test_no_name_is_broken_at_its_hyphen(self):
         first, *_ = mesh = self.mesh("api-1 api-2 api-3", http=True, lease=30)
         for node in mesh:

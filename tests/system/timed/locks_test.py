@@ -130,8 +130,10 @@ class OtherWaits(harness.TestCase):
         a.run(*lock("deploy"), "true")
 
     def test_a_name_after_lock_is_sent_to_election(self):
-        said = harness.run("bellwether", "run", "--lock", "migrate", "--", "true", status=125).err
-        self.assertIn("the name of the lock belongs to --election", said)
+        for words, hint in (("--lock migrate -- true", "belongs to --election"),
+                            ("--lock migrate true", "belongs to --election"),
+                            ("--election migrate --lock true", "comes after --")):
+            self.assertIn(hint, harness.run("bellwether", "run", *words.split(), status=125).err)
 
     def test_a_person_at_a_terminal_learns_the_holder_at_once(self):
         a, = self.mesh("a", PATIENT)

@@ -118,6 +118,14 @@ class TroubledVoter(_RollOut):
     def run_job(self):
         return self.hosts["a"].run(*line("echo ran", per="1s")).out
 
+    def give_empty_disk(self, host, meanwhile=lambda: None):
+        until(lambda: host.name in self.lines("ordered"), f"it orders {host}")
+        faults.kill(host)
+        meanwhile()
+        for file in host.state_dir.iterdir():
+            file.unlink()
+        host.start()
+
     def expect_that_only_c_may_go(self, trouble):
         a, b, c = self.hosts
         for host in a, b:
@@ -141,14 +149,23 @@ class TroubledVoter(_RollOut):
         self.expect_that_only_c_may_go("the disk of c is full")
 
         program = self.roll_out(LINE.replace("c b a", "c"))
-        until(lambda: self.lines("ordered"), "it orders c")
-        faults.kill(c)
-        until(self.run_job, "the job runs without c")
-        for file in c.state_dir.iterdir():
-            file.unlink()
-        c.start()
+        self.give_empty_disk(c, meanwhile=lambda: until(self.run_job, "the job runs without c"))
         self.assertEqual(program.wait(), 0, program.output())
         until(lambda: self.hosts["a"].cli("forecast", status=None).status == 0, "a may go down again")
+
+    def test_two_voters_with_full_disks_are_replaced_in_one_call(self):
+        a, b, c = self.hosts
+        disks = [Disk(host, self.enterContext(ExitStack())) for host in (b, c)]
+        self.hosts.boot()
+        until(self.run_job, "the job runs")
+        for disk in disks:
+            disk.use_up_room()
+        until(lambda: "but no scheduled job can start now" in a.cli("forecast", status=None).out, "a knows of both")
+        program = self.roll_out(LINE.replace("c b a", "c b"))
+        for host in c, b:
+            self.give_empty_disk(host)
+        self.assertEqual(program.wait(), 0, program.output())
+        until(self.run_job, "the job runs again")
 
     def test_a_wrong_clock_keeps_the_others_up(self):
         clock = Dials(self.hosts["c"])

@@ -171,7 +171,7 @@ void add_run_options(CLI::App& run, RunOptions& options) {
 }
 
 void require_consistent(const RunOptions& options) {
-    if (options.lock && options.misplaced.size() == 1 && !options.command.empty()) {  // As with flock.
+    if (options.lock && !options.misplaced.empty() && options.election == protocol::ElectionName{}) {  // As for flock.
         throw Failure{exit_bad_call,
                       "--lock takes no name: the name of the lock belongs to --election, as in bellwether run "
                       "--election NAME --lock -- COMMAND..."};

@@ -66,13 +66,15 @@ std::string verdict_of(const Status& status, const MeshForecast& forecast) {
     if (!do_elections_survive(forecast)) return " may not survive the next failure";
     if (const auto troubles = why_jobs_need(status, status.name); !troubles.empty())
         return " would start no scheduled job without " + status.name + ", because " + protocol::joined(troubles);
+    const std::string survives =
+        " survives the failure of any " +
+        protocol::amount(forecast.survivable_failures, involves_workers(status) ? "voter" : "host");
+    if (do_jobs_lack_majority(status)) return survives + ", but no scheduled job can start now";
     std::vector<std::string> needed;
     for (const protocol::HostDeath& death : forecast.deaths) {
         if (!why_jobs_need(status, death.host).empty()) needed.push_back(death.host);
     }
-    return " survives the failure of any " +
-           protocol::amount(forecast.survivable_failures, involves_workers(status) ? "voter" : "host") +
-           (needed.empty() ? "" : ", but its scheduled jobs need " + protocol::joined(needed));
+    return survives + (needed.empty() ? "" : ", but its scheduled jobs need " + protocol::joined(needed));
 }
 
 std::string as_text(const Status& status, const MeshForecast& forecast, const protocol::Findings& faults,
