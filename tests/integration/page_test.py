@@ -210,8 +210,8 @@ class Live(_Page):
             host.spawn("bellwether", "run", "--election", name, *options, "--", "sleep", 600)
             words = json.dumps(f'no node would lead "{name}"')
             self.browser.wait_for(f"document.querySelector('.hosts')?.innerText.includes({words})")
-        self.assertEqual(self.browser.run("[...document.querySelectorAll('.hosts .bad')].map((each) => each.innerText)"),
-                         ['no node would lead "mail"'])
+        red = self.browser.run("[...document.querySelectorAll('.hosts .bad')].map((each) => each.innerText)")
+        self.assertEqual(red, ['no node would lead "mail"'])
 
     def test_workers_have_one_lane_and_a_list_in_which_obstacles_come_first(self):
         mesh = self.mesh("alpha", http=True, workers=8, judged=False)
