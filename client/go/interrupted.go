@@ -6,6 +6,7 @@ package bellwether
 import (
 	"context"
 	"errors"
+	"reflect"
 	"time"
 )
 
@@ -19,9 +20,6 @@ func interrupted(text string, ofWork error) error {
 	if ofWork != nil {
 		text += ": " + ofWork.Error()
 	}
-	if ofWork == context.DeadlineExceeded { // errors.As would show that error as a net.Error with a timeout.
-		ofWork = nil
-	}
 	return &interruptedError{text, ofWork}
 }
 
@@ -32,7 +30,10 @@ func (e *interruptedError) Is(target error) bool {
 	return target != context.Canceled && target != context.DeadlineExceeded && errors.Is(e.ofWork, target)
 }
 
-func (e *interruptedError) As(target any) bool { return errors.As(e.ofWork, target) }
+// As hides context.DeadlineExceeded, which is a net.Error with a timeout, however deeply the work has wrapped it.
+func (e *interruptedError) As(target any) bool {
+	return errors.As(e.ofWork, target) && reflect.ValueOf(target).Elem().Interface() != context.DeadlineExceeded
+}
 
 // endOf is ctx.Err(), but reads the clock: a connection with the deadline of ctx can fail before the timer fires.
 func endOf(ctx context.Context) error {

@@ -86,8 +86,8 @@ func TestWorkThatEndsWithItsContextIsInterrupted(t *testing.T) {
 			expectError(t, err, bellwether.ErrInterrupted, "")
 			expect(t, strings.Contains(err.Error(), "the context ended"), way != "loss")
 			expect(t, isOfContext(err) || errors.Is(err, bellwether.ErrTimeout), false)
+			expect(t, errors.As(err, new(net.Error)), false)
 		}
-		expect(t, errors.As(resultAfter(t, take, way, context.Context.Err), new(net.Error)), false)
 	})
 }
 
