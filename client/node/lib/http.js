@@ -6,6 +6,7 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const { BellwetherError } = require('./error');
 
 const SILENCE = 3000; // Milliseconds. The daemon sends a line every second.
+const STEPS_OF_SILENCE = 10;
 const RETRY_AFTER = 200;
 const RETRY_LATER = 5000;
 
@@ -69,6 +70,19 @@ async function askForLine(address, method, path, signal) {
   for await (const line of ask(address, method, path, { signal, timeout: SILENCE })) return line;
 }
 
+// Sends a report. A blocked event loop must not pass for a silent daemon, or finished work would count as interrupted.
+// So the silence is counted in steps, and a block of any length is only one step.
+async function post(address, path) {
+  const givingUp = new AbortController();
+  let steps = 0;
+  const timer = setInterval(() => ++steps === STEPS_OF_SILENCE && givingUp.abort(), SILENCE / STEPS_OF_SILENCE);
+  try {
+    for await (const line of ask(address, 'POST', path, { signal: givingUp.signal })) return line;
+  } finally {
+    clearInterval(timer);
+  }
+}
+
 function warn(election, { log = console.warn }, text) {
   log(`bellwether: ${election}: ${text}`);
 }
@@ -87,4 +101,4 @@ function pauser(election, options, signal) {
   };
 }
 
-module.exports = { RETRY_AFTER, SILENCE, ask, askForLine, lacksDescriptor, later, onAbort, pathOf, pauser, warn };
+module.exports = { RETRY_AFTER, SILENCE, ask, askForLine, lacksDescriptor, later, onAbort, pathOf, pauser, post, warn };

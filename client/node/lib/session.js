@@ -4,7 +4,7 @@
 const { setImmediate: nextTurn, setTimeout: sleep } = require('node:timers/promises');
 const { Cause, causeError, wordOf } = require('./cause');
 const { BellwetherError } = require('./error');
-const { RETRY_AFTER, ask, askForLine, lacksDescriptor, later, onAbort, pathOf, warn } = require('./http');
+const { RETRY_AFTER, ask, askForLine, lacksDescriptor, later, onAbort, pathOf, post, warn } = require('./http');
 const { Lease, spanOf, timeLeftOf, uptimeDeadlineOf } = require('./lease');
 const { CLEAN_STOP, STUCK, isStopped } = require('./outcome');
 const { clockError, monotonicNs } = require('./platform');
@@ -49,9 +49,9 @@ async function checkGrace(address, election, grace, signal) {
 async function* linesOf(address, request, signal) {
   const { election, path, query, body } = request;
   const without = (...unknown) => new URLSearchParams([...query].filter(([name]) => !unknown.includes(name)));
-  const post = (wishes) => ask(address, 'POST', `${path}?${wishes}`, { body, signal });
+  const join = (wishes) => ask(address, 'POST', `${path}?${wishes}`, { body, signal });
   try {
-    yield* post(query);
+    yield* join(query);
   } catch (error) {
     if (query.has('lock')) throw error; // A daemon that knows locks knows all the parameters below.
     // A daemon up to 0.6.0 takes no such reports. One up to 0.5.0 counts days at the offset of the call.
@@ -61,7 +61,7 @@ async function* linesOf(address, request, signal) {
     }
     if (!error.isOfOldDaemon || !query.has('grace_ms')) throw error;
     await checkGrace(address, election, Number(query.get('grace_ms')), signal);
-    yield* post(without('grace_ms'));
+    yield* join(without('grace_ms'));
   }
 }
 
@@ -272,7 +272,7 @@ class Session {
 
   post(suffix, fields = {}) {
     const query = new URLSearchParams({ ...fields, secret: this.joined.secret || '' });
-    return askForLine(this.address, 'POST', `${this.path}${suffix}?${query}`);
+    return post(this.address, `${this.path}${suffix}?${query}`);
   }
 }
 

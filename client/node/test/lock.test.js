@@ -7,6 +7,7 @@ const { test } = require('node:test');
 const { setTimeout: sleep } = require('node:timers/promises');
 const bellwether = require('..');
 const { Cause } = require('../lib/cause');
+const { SILENCE } = require('../lib/http');
 const { LockWait } = require('../lib/wait');
 const { FakeNode } = require('../testing');
 
@@ -120,6 +121,16 @@ test('work that has blocked the event loop is interrupted if it was told or the 
     ['expired', (node) => node.vanish()],
     ['expired', (node) => node.grants.set(1, node.grantOf(node.lastToken)) && node.extend(1)],
   ]) assert.match((await blocking(context, meanwhile)).result, new RegExp(`^interrupted: .*${reason}$`));
+});
+
+test('other code that blocks the event loop during the last report does not fail finished work', async (context) => {
+  const { node, granted } = await setUp(context);
+  const work = () => {
+    setImmediate(block, SILENCE + 100);
+    return 'migrated';
+  };
+  assert.equal(await granted(work), 'migrated');
+  assert.ok(node.hasStopped(node.lastToken));
 });
 
 test('a deadline that only the clock shows, stuck work and a dead daemon interrupt the call', async (context) => {
