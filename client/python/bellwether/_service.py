@@ -105,7 +105,7 @@ class _Term(Lead):
 
     is_cancelled = False  # The async call was cancelled, which counts like `stop`.
     ended_before_work = False  # The work had to stop, so its end does not end the call.
-    _ended_by_stop = False
+    _is_stopped = False  # `stop` came before the work ended, even if a hand-over had already ended the leadership.
 
     def may_act(self) -> bool:
         self._obey_stop()  # The thread that follows `stop` may not have run yet.
@@ -123,7 +123,7 @@ class _Term(Lead):
             yield
         except _StoppedAsStandby:
             pass
-        except (Stopped, asyncio.CancelledError):  # Work that has to stop may obey in these ways.
+        except asyncio.CancelledError:  # Work that has to stop may obey in this way.
             if not self.ended_before_work:
                 raise
         except Exception as error:
@@ -132,7 +132,8 @@ class _Term(Lead):
             if not self.ended_before_work:
                 log.exception("the work of %s has failed", self._name)
                 raise
-            log.exception("the work of %s has failed after its leadership had ended (%s)", self._name, self.reason)
+            if not isinstance(error, Stopped):  # An inner call obeys `stop` in this way.
+                log.exception("the work of %s has failed after its leadership had ended (%s)", self._name, self.reason)
 
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
                  trace: TracebackType | None) -> None:
@@ -144,13 +145,13 @@ class _Term(Lead):
             super().__exit__(kind, error, trace)
 
     def _outcome_after(self, error: BaseException | None) -> Outcome:
-        if self._ended_by_stop and (session := self._session) and session.reports_end:
+        if self._is_stopped and (session := self._session) and session.reports_end:
             return CLEAN_STOP
         return super()._outcome_after(error)
 
     def _may_go_on_after(self, error: BaseException | None) -> bool:
         """After `stop`, an error may stem from a cancelled step, which `release_on_error` does not cover."""
-        return error is not None if self._ended_by_stop else super()._may_go_on_after(error)
+        return error is not None if self._is_stopped else super()._may_go_on_after(error)
 
     def _must_stop(self) -> bool:
         return self.is_cancelled or self._stop is not None and self._stop.is_set()
@@ -162,9 +163,8 @@ class _Term(Lead):
     def _obey_stop(self) -> None:
         if self._must_stop() and self._has_begun and os.getpid() == self._pid:
             with self._changed:
-                if self.reason is None:
-                    self._ended_by_stop = True
-                    self._ask_to_stop("left")
+                self._is_stopped = True
+                self._ask_to_stop("left")
 
     def _prepare(self) -> None:
         if self._stop is not None:

@@ -111,6 +111,14 @@ class SyncTest(unittest.TestCase):
         call.result(PATIENCE)
         self.assertEqual(self.node.reports, [("stopped", "143")])
 
+    def test_stop_during_the_last_step_of_a_hand_over_is_a_clean_stop_too(self) -> None:
+        call, lead = self.start(), self.grant()
+        self.node.revoke()
+        lead.wait(PATIENCE)
+        self.end_work(self.stop.set)
+        call.result(PATIENCE)
+        self.assertEqual(self.node.reports, [("stopped", "143")])
+
     def test_a_standby_returns_with_a_clean_stop(self) -> None:
         call = self.start()
         eventually(lambda: self.node._candidates)
@@ -138,6 +146,7 @@ class SyncTest(unittest.TestCase):
         call, _ = self.start(), self.grant()
         self.end_work(bellwether.lock("inner", stop=other).__enter__)
         self.assertRaises(bellwether.Stopped, call.result, PATIENCE)
+        self.exception.assert_called_once()
 
     def test_an_error_after_the_end_is_only_logged_and_frees_no_token(self) -> None:
         call = self.start()
