@@ -55,7 +55,7 @@ def lead_shards(election: str, shards: int, work: Callable[[Shard], object], *,
             candidacy.finish(lead, error)
 
     pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
-    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, pace, begin)
+    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, pace, stop, begin)
     try:
         done = _threads.start(candidacy.run)
         while not (stop and stop.is_set()):
@@ -99,7 +99,7 @@ async def lead_shards_async(election: str, shards: int, work: Callable[[Shard], 
         loop.call_soon_threadsafe(create_task, lead)
 
     pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
-    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, pace, begin)
+    candidacy = _Candidacy(election, shards, metadata, forks, run_dir, pace, stop, begin)
     done = asyncio.wrap_future(_threads.start(candidacy.run))
     try:
         while not (stop and stop.is_set()):
@@ -116,11 +116,12 @@ class _Candidacy:
     """Opens one stream after the other."""
 
     def __init__(self, election: str, shards: int, metadata: Mapping[str, object] | None, forks: bool, run_dir: Folder,
-                 pace: Pace, begin: Callable[[Shard], None]) -> None:
+                 pace: Pace, stop: Stop, begin: Callable[[Shard], None]) -> None:
         self._election = election
         self._request = request(election, metadata, shards=shards, forks=int(forks), grace_ms=pace.grace_ms,
                                 **pace.promises)
         self._run_dir = run_dir
+        self._stop = stop
         self._share = Share(election, shards, forks, pace, begin)
         self._has_left = threading.Event()
         self._has_ended = threading.Event()
@@ -161,4 +162,6 @@ class _Candidacy:
     def finish(self, lead: Shard, error: BaseException | None) -> None:
         if error is not None and not isinstance(error, asyncio.CancelledError):
             log.error("the work of %s-%d has failed", self._election, lead.shard, exc_info=error)
+        if error is None and self._stop and self._stop.is_set():  # The work may see the event before the call does.
+            self.ask_to_stop()
         self._share.finish(lead, error)

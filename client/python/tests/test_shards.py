@@ -37,6 +37,12 @@ class ShardsTest(unittest.IsolatedAsyncioTestCase):
         call.join(PATIENCE)
         self.assertEqual((lead.reason, lead.seconds_left(), self.node.has_stopped(token)), ("left", 0, True))
 
+    def test_work_that_returns_at_the_event_is_stopped_and_has_not_ended_by_itself(self):
+        stop, _ = self.start(lambda lead: stop.set())
+        token = self.node.grant(shard=7)
+        self.node.await_stopped(token)
+        self.assertIsNone(self.node.status(token))
+
     def test_after_an_exception_the_shard_is_not_given_back_before_its_deadline(self):
         stop, call = self.start(lambda lead: 1 / 0)
         with self.assertLogs("bellwether", "ERROR") as logs:
@@ -87,6 +93,17 @@ class ShardsTest(unittest.IsolatedAsyncioTestCase):
             await asyncio.wait_for(call, PATIENCE)
             self.assertEqual((reasons, self.node.has_stopped(token)), (["left"], True))
             await asyncio.to_thread(eventually, lambda: not self.node._candidates)
+
+    async def test_a_task_that_returns_at_the_event_is_stopped_and_has_not_ended_by_itself(self):
+        async def work(lead):
+            stop.set()
+
+        stop = asyncio.Event()
+        call = asyncio.create_task(
+            bellwether.lead_shards_async("orders", 12, work, run_dir=self.node.run_dir, stop=stop))
+        token = await asyncio.to_thread(self.node.grant, shard=3)
+        await asyncio.wait_for(call, PATIENCE)
+        self.assertEqual((self.node.has_stopped(token), self.node.status(token)), (True, None))
 
     async def test_a_cancelled_call_waits_for_its_tasks(self):
         leads, may_return = asyncio.Queue(), asyncio.Event()
