@@ -21,12 +21,12 @@ class _Server(harness.SteadyCase):
         cls.classes = compiled(ROOT / "client/java", DRIVERS / "Bookings.java")
 
     def serve(self, node, calls, **properties):
-        """Returns when so many calls hold the lock or wait for it. Bookings.java explains the properties."""
+        """Returns when so many calls (None: any) hold the lock or wait. Bookings.java explains the properties."""
         server = node.spawn(*java.JAVA, *(f"-D{name}={value}" for name, value in properties.items()),
                             "-cp", self.classes, "Bookings", env={"BELLWETHER_RUN_DIR": str(node.run_dir)},
                             stdin=subprocess.PIPE)
         server.until_says("serves")
-        until(lambda: node.election("stock").get("sessions", 0) == calls, "all calls have asked")
+        until(lambda: calls in (None, node.election("stock").get("sessions", 0)), "all calls have asked")
         return server
 
     def holding(self, node, **properties):
@@ -76,6 +76,32 @@ class Sigterm(_Server):
             return server.output().count("ends") == 4
 
         self.assertTrue(any(finishes() for _ in range(3)))
+
+    def test_the_queue_of_a_single_thread_is_finished_also_after_an_exception(self):
+        """No call exists between two tasks. The best try counts, because the host may stall."""
+        a, = harness.TestCase.mesh(self, "a", lease=3)
+
+        def finishes():
+            server = self.holding(a, threads=1, tasks=4, step=100, pause=70, failures=1)
+            self.assertEqual(server.stop(), 143)
+            return server.output().count("ends") == 4
+
+        self.assertTrue(any(finishes() for _ in range(3)))
+
+    def test_try_locks_that_keep_coming_behind_another_host_do_not_hold_up_the_exit(self):
+        """At each moment, some call has no answer yet. The middle try counts: the host may stall, or a gap may open."""
+        a, b = self.mesh("a b")
+        b.spawn("bellwether", "run", "--election", "stock", "--lock", "--", "sh", "-c", "echo holds; read line",
+                stdin=subprocess.PIPE).until_says("holds")
+
+        def seconds_to_exit():
+            server = self.serve(a, None, threads=200, tasks=200, tries=1)
+            until(lambda: server.output().count("skips") > 400, "the calls have spread out")
+            start = time.monotonic()
+            self.assertEqual(server.stop(), 143)
+            return time.monotonic() - start
+
+        self.assertLess(sorted(seconds_to_exit() for _ in range(3))[1], 10)
 
     def test_200_waiters_behind_another_host_do_not_hold_up_the_exit(self):
         """The best try counts, because the host may stall."""

@@ -4,6 +4,8 @@
 //   step, grace      the milliseconds of each work, and the grace of the lock
 //   patience         for how many milliseconds the server's own hook waits for the pool
 //   failures         how many works throw
+//   pause            the milliseconds that a task spends outside the lock, after its work
+//   tries            1: each task is an endless loop of try-locks
 //   late             1: that hook then takes the lock itself
 //   job              1: the tasks are scheduled jobs that ask for the lock only after the shutdown has begun
 import bellwether.BellwetherException;
@@ -15,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 
 public class Bookings {
     private static final CountDownLatch SHUTDOWN = new CountDownLatch(1);
@@ -24,7 +27,8 @@ public class Bookings {
         ExecutorService pool = Executors.newFixedThreadPool(Integer.getInteger("threads", 1));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> finish(pool)));
         for (int task = 0; task < number("tasks"); task++) {
-            pool.execute(number("job") == 1 ? Bookings::report : Bookings::book);
+            Runnable booking = number("tries") == 1 ? Bookings::poll : Bookings::book;
+            pool.execute(number("job") == 1 ? Bookings::report : booking);
         }
         say("serves");
         if (System.in.read() >= 0) System.exit(3);
@@ -50,6 +54,10 @@ public class Bookings {
         });
     }
 
+    private static void poll() {
+        while (!Election.named("stock").tryLock(lock -> work())) say("skips");
+    }
+
     private static void book() {
         Election stock = Election.named("stock");
         if (number("grace") > 0) stock = stock.grace(Duration.ofMillis(number("grace")));
@@ -59,6 +67,7 @@ public class Bookings {
         } catch (BellwetherException e) {
             say("gives " + e.code());
         }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(number("pause")));
     }
 
     private static Void work() throws InterruptedException, IOException {

@@ -1,7 +1,6 @@
 package bellwether;
 
 import java.io.IOException;
-import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -28,7 +27,6 @@ final class Lock<T> extends Reporting {
     private volatile boolean isOver;
     private volatile InterruptedException interrupt; // As a cause, it tells a `lead` around it that nothing failed.
     private volatile boolean hasWaitedInVain; // The call has met an obstacle, or a session has ended without a grant.
-    private Long freeAt; // When the last holder in this process has left the lock. The monitor of LockHook guards it.
     private T result;
 
     Lock(Options options, long timeout, LockedWork<T> work) {
@@ -82,24 +80,14 @@ final class Lock<T> extends Reporting {
         return present != null && !present.isStuck() && !present.isExiting();
     }
 
-    /**
-     * Whether this call holds the lock, or may get it at any moment. The daemon does not say who is next, so a call
-     * counts for the time of an election: after its own start, and after a release by another thread.
-     */
-    boolean isInUse() {
-        long now = System.nanoTime();
-        return holds() || !hasWaitedInVain && now - wait.start < LockWait.LEAST_WAIT
-                || freeAt != null && now - freeAt < LockWait.LEAST_WAIT;
+    /** Whether this call began by that time of System.nanoTime(), and may still find its lock free. */
+    boolean awaitsElection(long now, long begunBy) {
+        return !hasWaitedInVain && now - wait.start < LockWait.LEAST_WAIT && wait.start - begunBy <= 0;
     }
 
-    /** This call has ended. If it has held the lock, the calls that wait for the same lock learn when that is free. */
-    void passOnTo(Collection<Lock<?>> calls) {
-        if (term == null) return;
-        Moment now = Moment.now();
-        long keptFor = term.isOver(now, false) ? 0 : term.untilHarmless(now); // As after an exception.
-        for (Lock<?> call : calls) {
-            if (call.options.name.equals(options.name)) call.freeAt = now.monotonic() + keptFor;
-        }
+    /** For how many nanoseconds the daemon keeps the lock of this ended call, as after an exception. */
+    long keptFor(Moment now) {
+        return term.isOver(now, false) ? 0 : term.untilHarmless(now);
     }
 
     @Override

@@ -13,9 +13,12 @@ import java.util.Map;
 final class LockHook {
     private static final long LONGEST_WAIT = Grace.OF_JOB.nanos();
     private static final long LOOK_EVERY = 50; // Milliseconds.
+    private static final long NEXT_CALL = 200_000_000; // Nanoseconds in which a thread comes to its next task.
 
     private static final Map<Lock<?>, Call> CALLS = new HashMap<>();
+    private static final Map<String, Long> FREE_AT = new HashMap<>(); // Of the locks that this process has just held.
     private static Thread hook; // The JVM has it only while there are calls, so that the library can be unloaded.
+    private static long releasedAt = System.nanoTime() - LockWait.LEAST_WAIT; // When a holder's call has last ended.
     private static boolean isTimeUp;
 
     private LockHook() { }
@@ -36,12 +39,19 @@ final class LockHook {
     /** May be called again for the same lock. */
     static synchronized void remove(Lock<?> lock) {
         if (CALLS.remove(lock) == null) return;
-        lock.passOnTo(CALLS.keySet());
+        if (lock.term != null) noteRelease(lock);
         try {
             if (CALLS.isEmpty()) Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
             // The JVM ends, and the hook finds nothing to wait for.
         }
+    }
+
+    private static void noteRelease(Lock<?> lock) {
+        Moment now = Moment.now();
+        releasedAt = now.monotonic();
+        FREE_AT.values().removeIf(freeAt -> releasedAt - freeAt >= LockWait.LEAST_WAIT);
+        FREE_AT.put(lock.options.name, releasedAt + lock.keptFor(now));
     }
 
     private static void run() {
@@ -58,7 +68,7 @@ final class LockHook {
 
     // Returns false if the time is up first.
     private static boolean awaitLastRelease() throws InterruptedException {
-        for (long start = System.nanoTime(); isAnyLockInUse(); Thread.sleep(LOOK_EVERY)) {
+        for (long start = System.nanoTime(); isAnyLockInUse(start); Thread.sleep(LOOK_EVERY)) {
             if (System.nanoTime() - start >= LONGEST_WAIT) return false;
         }
         return true;
@@ -68,8 +78,20 @@ final class LockHook {
         return Exit.isBySignal() && !lock.hasOwnGrace() && !isTimeUp;
     }
 
-    private static synchronized boolean isAnyLockInUse() {
-        return CALLS.keySet().stream().anyMatch(Lock::isInUse);
+    // The daemon does not say who is next, so a call counts for the time of an election: after a release of its lock by
+    // this process, and after its own start. A start after the signal counts only if it follows a release, because new
+    // calls for a lock of another process may keep coming.
+    private static synchronized boolean isAnyLockInUse(long signalAt) {
+        long now = System.nanoTime();
+        if (now - releasedAt < NEXT_CALL) return true;
+        long begunBy = now - releasedAt < LockWait.LEAST_WAIT ? now : signalAt;
+        return CALLS.keySet().stream()
+                .anyMatch(lock -> lock.holds() || lock.awaitsElection(now, begunBy) || isPassedOn(lock, now));
+    }
+
+    private static boolean isPassedOn(Lock<?> lock, long now) {
+        Long freeAt = FREE_AT.get(lock.options.name);
+        return freeAt != null && now - freeAt < LockWait.LEAST_WAIT;
     }
 
     // Tells the calls that may not go on to end, and returns them.
