@@ -21,6 +21,7 @@ from integration.spring_test import replaced
 
 CONFIG = '[election]\npreempt = false\n[elections.jobs]\ncandidate = "session"\nrequired = true'
 ASYNC_WORK = WORK.replace("print(", "print, ")
+LEASE = 2  # Seconds. A step outlasts it, so only the package keeps the next leader from beginning too early.
 STORM = 0.3  # Seconds.
 
 
@@ -33,17 +34,15 @@ def under_uvicorn(test: harness.TestCase, text: str) -> list[Word]:
 
 
 class _Service(harness.TestCase):
-    lease = 2  # Seconds. A step outlasts it, so only the package keeps the next leader from beginning too early.
-
     def command(self) -> list[Word]:
         raise NotImplementedError
 
     def test_on_a_voter(self) -> None:
-        self.hosts = self.mesh("a b c", CONFIG, lease=self.lease)
+        self.hosts = self.mesh("a b c", CONFIG, lease=LEASE)
         self.play(self.hosts.nodes("a b"))
 
     def test_on_a_worker(self) -> None:
-        self.hosts = self.mesh("a b c", CONFIG, lease=self.lease, workers=2)
+        self.hosts = self.mesh("a b c", CONFIG, lease=LEASE, workers=2)
         workers: list[Node] = [self.hosts.worker("w1"), self.hosts.worker("w2")]
         for worker in workers:
             worker.start()
@@ -135,16 +134,13 @@ class Async(_Service):
 
 
 class Uvicorn(_Service):
-    lease = STEP + 2  # After a second SIGINT, uvicorn cancels the work. A step then has only until the last deadline.
-
     def command(self) -> list[Word]:
         text = replaced(python_sample("lifespan"), ASYNC_WORK, f"step, lead, {STEP})")
         return under_uvicorn(self, TIMED_STEP + text)
 
     def assert_quiet_exit(self, service: Process) -> None:
-        if "Waiting for application shutdown" in service.output():  # After a second SIGINT, uvicorn skips that.
-            self.assertIn("Application shutdown complete", service.output())
-            super().assert_quiet_exit(service)
+        self.assertIn("Application shutdown complete", service.output())
+        super().assert_quiet_exit(service)
 
 
 class ErrorUnderUvicorn(harness.TestCase):
