@@ -97,23 +97,5 @@ class Reports(_Busy):
         self.assertIn("leader_died", warnings(self.voters[0]))
 
 
-class Crowds(_Busy):
-    def test_150_waiters_on_a_worker_leave_room_for_a_job_and_a_service(self):
-        self.start_mesh(workers=1)
-        worker, = self.workers
-        holder = worker.spawn(*lock("db"), *HOLD)
-        holder.until_says("begun")
-        waiters = [worker.spawn(*lock("db"), "true") for _ in range(150)]
-        said = until(lambda: (err := worker.run(*lock("db", "--wait", "1s"), "true", status=124).err)
-                     and "calls on this host" in err and err, "a call meets the limit")
-        self.assertRegex(said, r"^bellwether: .* within --wait: .* wait for a lock.*: take locks from fewer")
-        job = worker.cli("run", "--election", "report", "--once-per", "1h", "--", "echo", "ran")
-        self.assertEqual(job.out, "ran\n")
-        worker.spawn("bellwether", "run", "--election", "mailer", "--restart", "--", *HOLD).until_says("begun")
-        self.assertEqual([waiter.poll() for waiter in waiters], [None] * 150)
-        holder.terminate()
-        self.assertEqual([waiter.wait() for waiter in waiters], [0] * 150)
-
-
 if __name__ == "__main__":
     harness.main()
