@@ -257,6 +257,8 @@ class Live(_Page):
 
 
 class Shards(_Page):
+    setUp = Live.setUp
+
     def text(self, selector):
         return self.browser.wait_for(f"document.querySelector('{selector}')?.innerText")
 
