@@ -136,6 +136,10 @@ class MixedWith1025c457(MixedWithb5445a6e):
     RELEASE = "1025c457"
 
 
+class MixedWith289c299c(MixedWithb5445a6e):
+    RELEASE = "289c299c"
+
+
 class StateOf70c10ed(_State):
     RELEASE = "70c10ed"
 
@@ -249,6 +253,10 @@ class StateOf1025c457(StateOfd66b8d2):
     RELEASE = "1025c457"
 
 
+class StateOf289c299c(StateOfd66b8d2):
+    RELEASE = "289c299c"
+
+
 class WorkersWithb5445a6e(harness.TestCase):
     RELEASE = "b5445a6e"
 
@@ -308,6 +316,10 @@ class WorkersWith0a06a2cd(WorkersWithb5445a6e):
 
 class WorkersWith1025c457(WorkersWithb5445a6e):
     RELEASE = "1025c457"
+
+
+class WorkersWith289c299c(WorkersWithb5445a6e):
+    RELEASE = "289c299c"
 
 
 class LocksWith6aab6649(harness.SteadyCase):
