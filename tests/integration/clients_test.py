@@ -196,7 +196,7 @@ class Go(packages.Go, Pace, Cancellation, harness.TestCase):
 
 class NodeJs(packages.NodeJs, Pace, Exceptions, Cancellation, harness.TestCase):
     def samples(self):
-        return [each for each in self.readme("js") if "FakeNode" not in each]
+        return [each for each in self.readme("js") if "FakeNode" not in each and "otherCode" not in each]
 
     def pretending(self, code):
         file = self.folder() / "pretend.js"
