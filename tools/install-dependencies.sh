@@ -9,8 +9,9 @@ Usage: tools/install-dependencies.sh [OPTION...]
   --test     also install what tools/test.sh needs
   --gate     also install what the gate, .ci/run, needs: linters, clang, and the languages of the client packages
   --ci       also install what its stages need: a browser, and the servers HAProxy, nginx, PostgreSQL and PgBouncer,
-             which Debian starts; cron, Prometheus and Alertmanager it only unpacks. With micromamba, it also installs
-             the oldest Python, Node.js and Go that the clients promise, for the tests alone
+             which Debian starts; cron, Prometheus, Alertmanager, OpenRC, supervisord and logrotate it only unpacks.
+             With micromamba, it also installs Nomad, and the oldest Python, Node.js and Go that the clients promise,
+             for the tests alone
   --archive  also install what tests/release/run.sh needs: qemu, and the server etcd, which Debian starts
   --programs also install what the stage `programs` runs: Celery, gunicorn, Sidekiq, and the server Redis, which Debian
              starts
@@ -58,6 +59,7 @@ ci_packages=(
     haproxy iputils-arping nginx-light pgbouncer postgresql    # Run the recipes.
     dnsmasq-base                                               # Reloads beside its floating address.
     faketime                                                   # Sets the clock of cron.
+    libpopt0                                                   # For the unpacked logrotate.
     python3-psycopg                                            # For the relay between two databases.
     python3-starlette uvicorn                                  # Run the Python service under a server.
     nftables                                                   # Drops packets.
@@ -79,6 +81,8 @@ list_only=false unpacked=()
 cron=/usr/local/libexec/bellwether-tests/cron
 monitoring=/usr/local/libexec/bellwether-tests/monitoring
 oldest=/usr/local/libexec/bellwether-tests/oldest
+supervisors=/usr/local/libexec/bellwether-tests/supervisors
+nomad=/usr/local/libexec/bellwether-tests/nomad
 for argument in "$@"; do
     case $argument in
         --test) packages+=("${test_packages[@]}") ;;
@@ -91,6 +95,8 @@ for argument in "$@"; do
             [[ -x $monitoring/usr/bin/amtool ]] || unpacked+=(monitoring)
             [[ -x /usr/sbin/cron || -x $cron ]] || unpacked+=(cron)
             [[ -x $oldest/bin/node ]] || ! command -v micromamba >/dev/null || unpacked+=(oldest-runtimes)
+            [[ -x $supervisors/usr/sbin/logrotate ]] || unpacked+=(supervisors)
+            [[ -x $nomad/bin/nomad ]] || ! command -v micromamba >/dev/null || unpacked+=(nomad)
             ;;
         --programs) packages+=("${program_packages[@]}") ;;
         --archive) packages+=(cpio etcd-server qemu-system-arm) ;;
@@ -160,6 +166,15 @@ install_oldest_runtimes() {
         --channel conda-forge "${runtimes[@]}"
 }
 
+# Installed, these packages would replace the init scripts of this host, start a server, and rotate its logs.
+unpack_supervisors() {
+    local package libraries
+    libraries=$(apt-cache depends openrc | grep -oE 'lib(rc|einfo)[0-9]\w*') || return
+    for package in openrc $libraries supervisor logrotate; do
+        unpack "$package" . "$supervisors" || return
+    done
+}
+
 install_missing() {
     ((${#missing[@]} == 0)) || apt install --yes --no-install-recommends "${missing[@]}" || return
     local program
@@ -170,6 +185,8 @@ install_missing() {
             monitoring) unpack prometheus . "$monitoring" && unpack prometheus-alertmanager . "$monitoring" ;;
             cron) unpack cron usr/sbin/cron "$cron" ;;
             oldest-runtimes) install_oldest_runtimes ;;
+            supervisors) unpack_supervisors ;;
+            nomad) "${as_root[@]}" "$(command -v micromamba)" create -qy -p "$nomad" -c conda-forge nomad ;;
         esac || return
     done
 }
