@@ -304,7 +304,8 @@ class Lead(Leadership):
                 log.error("the session has failed: %s", error)
         self._has_hung_up.set()
         _connected.discard(self)
-        while left := self.seconds_left():  # The deadline stays valid, even if the daemon has died.
+        self._note_last_deadline()
+        while (left := self.seconds_left() - self._margin) > 0:  # The deadline stays valid after the daemon's death.
             self._has_left.wait(min(left, RETRY_AFTER))  # In steps, as a wait does not count the sleep of the host.
         self._end("expired")
 

@@ -20,6 +20,12 @@ log = logging.getLogger("bellwether")
 LATE = 0.1  # Seconds after the last deadline. Work that waits for the end of its leadership returns sooner.
 
 
+def warn_of_slow_stop(name: str, seconds: float) -> None:
+    log.warning("the work of %s has not returned %g s after it was asked to stop, and no other host takes over while "
+                "this process leads: give each wait in the work a timeout, or raise `grace` for a slow step",
+                name, seconds)
+
+
 class Leadership:
     """What lead(), lead_service(), once() and lead_shards() give to the work. Any thread may ask it."""
 
@@ -32,6 +38,7 @@ class Leadership:
         self._has_begun = False
         self._is_watched = True  # Until the work has returned.
         self._valid_until = 0.0
+        self._margin = 0.0  # The leadership ends so many seconds before the deadline.
         self._last_shown = 0.0  # The same, but it stays when the session is lost.
         self._host_leads_until = -math.inf  # By the deadlines of newer tokens, if those have followed without a gap.
         self._extension_due = 0.0
@@ -56,14 +63,14 @@ class Leadership:
         if report := self._on_first_sign:
             self._on_first_sign = None
             report()
-        if self.reason is None and self.seconds_left() > 0:
+        if self.reason is None and self.seconds_left() > self._margin:
             return True
         if os.getpid() != self._pid or not self._has_begun:
             return False
         with self._changed:
             self._awaiting += 1
             try:
-                self._wait_for(lambda: self.reason or self.seconds_left() > 0)
+                self._wait_for(lambda: self.reason or self.seconds_left() > self._margin)
             finally:
                 self._awaiting -= 1
             return self.reason is None
@@ -102,6 +109,10 @@ class Leadership:
         if self._awaiting:
             with self._changed:
                 self._changed.notify_all()
+
+    def _note_last_deadline(self) -> None:
+        """The stream has ended, so no further deadline can come. The last step needs some of the time that is left."""
+        self._margin = self.seconds_left() / 10
 
     def _note_newer_token(self, heard: Mapping[str, Any]) -> None:
         """If a hand-over is called off, the daemon grants this process a new token, while the old work may still run.

@@ -104,6 +104,9 @@ class Job(Lead):
     async def _prepare_aside(self) -> None:
         await _threads.clean_up(self._prepare)
 
+    def _note_last_deadline(self) -> None:
+        """No host repeats a job, so the job keeps all the time that is left."""
+
     def _miss_program(self) -> None:
         """The job keeps its grant until the event loop runs. It reports no start, so `stop` can still free the slot."""
 

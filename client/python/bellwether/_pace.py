@@ -12,6 +12,7 @@ from bellwether import _threads
 
 STATUS_OF_STUCK = 121  # As of `bellwether run`.
 LAST_WORD = 0.5  # Seconds. A standard error that blocks holds up the exit so long.
+USUAL_GRACE = 10.0  # Seconds. The daemon waits so long for work that names no grace.
 
 
 class Pace(NamedTuple):
@@ -25,6 +26,10 @@ class Pace(NamedTuple):
     @property
     def grace_ms(self) -> int | None:
         return math.ceil(round(1000 * self.grace, 6)) or None
+
+    @property
+    def time_to_stop(self) -> float:
+        return self.grace or USUAL_GRACE
 
     @property
     def promises(self) -> dict[str, int]:

@@ -13,7 +13,7 @@ from types import TracebackType
 
 from bellwether import _threads
 from bellwether._lead import Lead, Stop, request_to_lead
-from bellwether._leadership import log
+from bellwether._leadership import log, warn_of_slow_stop
 from bellwether._node import Folder, Stopped
 from bellwether._outcome import CLEAN_STOP, Outcome, is_from_signal
 from bellwether._pace import pace_of
@@ -29,7 +29,8 @@ def lead_service(election: str, work: Callable[[Lead], object], *, stop: threadi
     `work` must return when its leadership has ended, and only when all that it began has stopped.
 
     The event `stop` ends the leadership: may_act() turns false, and wait() wakes. The call returns when `work` has
-    returned, or at once on a standby, and the mesh sees a clean stop.
+    returned, or at once on a standby, and the mesh sees a clean stop. If `work` has not returned after `grace`, the
+    process logs a warning, and keeps the lead.
 
     The call also ends if `work` returns or raises while it still leads. Such an error counts as in the block of lead(),
     is logged, and reaches the caller. An error after the end of the leadership is only logged. The other arguments are
@@ -112,9 +113,12 @@ class _Term(Lead):
         return super().may_act()
 
     def cancel(self) -> None:
-        self.is_cancelled = True
+        was_cancelled, self.is_cancelled = self.is_cancelled, True
         self._obey_stop()
         self._tell_program()
+        if self._stop is None and self._has_begun and not was_cancelled:  # Otherwise a thread follows `stop` already.
+            with contextlib.suppress(_threads.NoThread):
+                _threads.start(self._await_return)
 
     @contextlib.contextmanager
     def judging_errors(self) -> Iterator[None]:
@@ -179,3 +183,12 @@ class _Term(Lead):
         while self.reason is None:
             alarm.wait(_threads.LOOK_EVERY)
             self._obey_stop()
+        while not self._must_stop():  # A hand-over has ended the leadership, and `stop` may still follow.
+            if self._has_left.wait(_threads.LOOK_EVERY):
+                return
+        self._await_return()
+
+    def _await_return(self) -> None:
+        """The daemon does not know of `stop`, so only this process can say that the work ignores the event."""
+        if not self._has_left.wait(self._pace.time_to_stop):
+            warn_of_slow_stop(self._name, self._pace.time_to_stop)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from bellwether import _platform
-from bellwether._leadership import Leadership, log
+from bellwether._leadership import Leadership, log, warn_of_slow_stop
 from bellwether._outcome import CLEAN_STOP, FAILED, RETURNED, STUCK, Outcome, is_from_signal
 from bellwether._pace import Pace
 from bellwether._reports import Reports
@@ -84,8 +84,11 @@ class Share:
     def leave(self) -> bool:
         """Waits for the work after ask_to_stop(), and ends the stream. Returns whether there was one."""
         with self._changed:
+            warn_at = _platform.now() + self._pace.time_to_stop
             while not self._changed.wait_for(self.is_idle, RETRY_AFTER):
-                pass
+                if _platform.now() >= warn_at and (busy := self._busy()):
+                    warn_at = math.inf
+                    warn_of_slow_stop(", ".join(lead._name for lead in busy), self._pace.time_to_stop)
             self._changed.wait_for(lambda: not self._working or self._last_deadline() > LONGEST_PARTING,
                                    LONGEST_PARTING)
             has_stopped, stream = not self._last_deadline(), self._stream
@@ -124,8 +127,11 @@ class Share:
     def is_idle(self) -> bool:
         """Whether each function has returned or is stuck."""
         with self._changed:
-            leads = [*self._working.values(), *self._lingering.values()]
-            return all(lead._has_returned or self._is_stuck(lead) for lead in leads)
+            return not self._busy()
+
+    def _busy(self) -> list[Shard]:
+        leads = [*self._working.values(), *self._lingering.values()]
+        return [lead for lead in leads if not lead._has_returned and not self._is_stuck(lead)]
 
     def _is_stuck(self, lead: Shard) -> bool:
         if lead._outcome is not STUCK and not lead._has_returned and _platform.now() >= lead._give_up_at():
@@ -157,6 +163,7 @@ class Share:
             self._declined.clear()
             for lead in list(self._working.values()):
                 lead._is_frozen = True
+                lead._note_last_deadline()
                 if lead._has_returned:
                     self._release(lead)
             self._check()
@@ -221,6 +228,11 @@ class Share:
         now, self._check_at = _platform.now(), math.inf
         for lead in list(self._working.values()):
             is_stuck = self._is_stuck(lead)
+            if lead._margin and lead.reason is None:  # The shard stays in `_working` until the deadline itself.
+                if now >= (ends_at := lead._valid_until - lead._margin):
+                    lead._end("expired")
+                else:
+                    self._check_at = min(self._check_at, ends_at)
             due = lead._valid_until if lead._is_frozen else lead._extension_due
             if now >= due or is_stuck and lead._is_nominal:
                 lead._end("expired")
