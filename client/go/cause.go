@@ -8,6 +8,7 @@ import (
 const (
 	quiet          = time.Minute     // Most causes pass sooner, as at the start of a mesh.
 	quietAfterJoin = 5 * time.Second // A daemon that has just started has not heard its peers yet.
+	longestGap     = time.Second     // A busy lock is free for a moment between two holders, and still counts as held.
 )
 
 // A cause is why a process does not lead yet. It follows the lines of one stream. The daemon sends one every second,
@@ -19,9 +20,15 @@ type cause struct {
 	joinedAt   time.Duration
 	logf       func(format string, values ...any)
 	said       atomic.Value
-	named      atomic.Value // The word of the last line that names a cause or ends one.
+	named      atomic.Value // A namedCause.
 	heardAt    atomic.Int64
 	logged     string
+}
+
+// A namedCause is the last cause that the daemon has named.
+type namedCause struct {
+	word   string
+	endsAt time.Duration // Zero until the daemon says that the lock is free.
 }
 
 // text is empty if the daemon names nothing that is wrong, as for a held lock. Any goroutine may ask.
@@ -32,10 +39,22 @@ func (c *cause) text() string {
 	return "the daemon does not answer"
 }
 
-// word is the last cause that the daemon has named and not ended. Any goroutine may ask.
-func (c *cause) word() string {
-	named, _ := c.named.Load().(string)
-	return named
+// word is the cause that stands now. Any goroutine may ask.
+func (c *cause) word(now time.Duration) string {
+	if named, _ := c.named.Load().(namedCause); named.endsAt == 0 || now < named.endsAt {
+		return named.word
+	}
+	return ""
+}
+
+// name takes a line that names a cause or ends one.
+func (c *cause) name(heard event, now time.Duration) {
+	last, _ := c.named.Load().(namedCause)
+	if heard.cause() != "" || heard.Event == "lost" || last.word != held {
+		c.named.Store(namedCause{word: heard.cause()})
+	} else if last.endsAt == 0 {
+		c.named.Store(namedCause{held, now + longestGap})
+	}
 }
 
 // isSilent reports whether the daemon hangs, so that its last word is out of date. Any goroutine may ask.
@@ -58,7 +77,7 @@ func (e event) cause() string {
 func (c *cause) hear(heard event, now time.Duration) {
 	c.heardAt.Store(int64(now))
 	if heard.Event == "pending" || heard.Event == "granted" || heard.Event == "lost" {
-		c.named.Store(heard.cause())
+		c.name(heard, now)
 	}
 	switch {
 	case heard.Event == "lost":
@@ -66,7 +85,7 @@ func (c *cause) hear(heard event, now time.Duration) {
 			c.said.Store(heard.Text)
 		}
 		return
-	case heard.Event == "pending" && (c.isJob || heard.Reason != "not_leading" && heard.Reason != "held"):
+	case heard.Event == "pending" && (c.isJob || heard.Reason != "not_leading" && heard.Reason != held):
 		c.said.Store(heard.Text)
 	case heard.Event == "joined":
 		c.said.Store("")

@@ -47,3 +47,32 @@ func TestNoCauseIsLoggedInTheFirstFiveSecondsOfAStream(t *testing.T) {
 		t.Errorf("a service has logged %q, and a lock %q", ofService, ofLock)
 	}
 }
+
+func TestHeldLastsForASecondAfterTheLockIsFreeAndAnyLaterCauseReplacesIt(t *testing.T) {
+	const ms = time.Millisecond
+	busy, free := event{Event: "pending", Reason: "held"}, event{Event: "pending", Reason: "not_leading"}
+	drained, granted := event{Event: "pending", Reason: "drained"}, event{Event: "granted"}
+	for i, story := range []struct {
+		at    time.Duration
+		word  string
+		lines []event // One every 100 ms, from 0 on.
+	}{
+		{1099 * ms, "held", []event{busy, free}},
+		{1100 * ms, "", []event{busy, free}},
+		{1099 * ms, "held", []event{busy, granted}},
+		{1100 * ms, "", []event{busy, free, free, granted}},
+		{2000 * ms, "held", []event{busy, free, busy}},
+		{2000 * ms, "drained", []event{busy, free, drained}},
+		{300 * ms, "", []event{busy, free, drained, free}},
+		{300 * ms, "limit", []event{busy, free, {Event: "lost", Reason: "limit"}}},
+		{300 * ms, "", []event{busy, free, {Event: "lost", Reason: "unknown"}}},
+	} {
+		c := cause{isLock: true}
+		for n, line := range story.lines {
+			c.hear(line, time.Duration(n)*100*ms)
+		}
+		if got := c.word(story.at); got != story.word {
+			t.Errorf("story %d gives %q, and not %q", i, got, story.word)
+		}
+	}
+}

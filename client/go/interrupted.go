@@ -10,28 +10,36 @@ import (
 	"time"
 )
 
-// An interruptedError is ErrInterrupted. It also shows the error of the work, but never the error of a context.
+// An interruptedError is ErrInterrupted. It also shows the error of the work, but never the error of a context or a
+// timeout, which both say that the work has not begun.
 type interruptedError struct {
 	text   string
 	ofWork error // It may be nil.
+	isLoss bool  // The leadership has ended while the context of the call lasted.
 }
 
-func interrupted(text string, ofWork error) error {
+func interrupted(ctx context.Context, text string, ofWork error) error {
 	if ofWork != nil {
 		text += ": " + ofWork.Error()
 	}
-	return &interruptedError{text, ofWork}
+	return &interruptedError{text, ofWork, endOf(ctx) == nil}
 }
 
 func (e *interruptedError) Error() string { return e.text }
 func (e *interruptedError) Unwrap() error { return ErrInterrupted }
 
 func (e *interruptedError) Is(target error) bool {
+	if _, isTimeout := target.(*TimeoutError); isTimeout || target == ErrTimeout {
+		return false
+	}
 	return target != context.Canceled && target != context.DeadlineExceeded && errors.Is(e.ofWork, target)
 }
 
 // As hides context.DeadlineExceeded, which is a net.Error with a timeout, however deeply the work has wrapped it.
 func (e *interruptedError) As(target any) bool {
+	if _, isTimeout := target.(**TimeoutError); isTimeout {
+		return false
+	}
 	return errors.As(e.ofWork, target) && reflect.ValueOf(target).Elem().Interface() != context.DeadlineExceeded
 }
 
@@ -45,13 +53,14 @@ func endOf(ctx context.Context) error {
 
 // cutShort returns ErrInterrupted in place of the result of work whose context had ended with end. The result stays as
 // it is if end is nil, or if the result is an error of the work's own.
-func cutShort(end, result error) error {
-	isOfContext := errors.Is(result, context.Canceled) || errors.Is(result, context.DeadlineExceeded)
+func cutShort(ctx context.Context, end, result error) error {
+	isOfContext := errors.Is(result, context.Canceled) || errors.Is(result, context.DeadlineExceeded) ||
+		errors.Is(result, causeOf(ctx)) // Since Go 1.23, net/http returns the cause in place of the error.
 	if end == nil || result != nil && !isOfContext {
 		return result
 	}
 	if result == nil {
 		result = end
 	}
-	return interrupted("the context ended while the work ran", result)
+	return interrupted(ctx, "the context ended while the work ran", result)
 }

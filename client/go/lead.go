@@ -45,7 +45,7 @@ func (e Election) serveTerm(ctx context.Context, work Work) (again bool, err err
 	if reason == "" && err == nil {
 		return false, ctx.Err()
 	}
-	if reason != "" && err != nil && !errors.Is(err, context.Canceled) {
+	if reason != "" && isWorthLogging(ctx, reason, err) {
 		e.logf("the work failed after its leadership had ended (%s): %v", reason, err)
 	}
 	return reason != "", err
@@ -58,7 +58,7 @@ func (s *session) giveBack(ctx context.Context, reason string, err error) (isAcc
 	case reason != "": // Work that had to stop has not failed.
 	case err != nil && ctx.Err() == nil:
 		outcome = failed()
-	case err != nil && !errors.Is(err, context.Canceled): // That error may be why the program has cancelled ctx.
+	case err != nil && !obeys(ctx, reason, err): // That error may be why the program has cancelled ctx.
 	case isStopped(ctx) && s.takesReports.Load():
 		outcome = cleanStop()
 	}
@@ -116,14 +116,15 @@ func (e Election) takePart(
 	}
 	defer s.close()
 	<-s.joining.Done()
-	word := s.cause.word() // The lines that follow the last report may end the cause for which the call has given up.
+	// The lines that follow the last report may end the cause for which the call has given up.
+	word := s.cause.word(platform.Now())
 	if isFree := s.decline(isStopped(ctx) && s.takesReports.Load()); !isFree && s.slot != 0 {
 		err = &RefusedError{"interrupted", notBegun + ": " + err.Error()}
 	} else if errors.Is(err, ctx.Err()) {
 		if s.cause.isSilent(platform.Now()) {
 			word = noDaemon
 		} else if word == "" {
-			word = s.cause.word()
+			word = s.cause.word(platform.Now())
 		}
 		err = causeError{word, s.cause.text()}
 	}

@@ -15,7 +15,7 @@ const lockWasLost = "the lock was lost while the work ran: "
 // If work has not begun, Lock returns the error of ctx, a *TimeoutError or a *RefusedError. Otherwise it returns the
 // error of work, or ErrInterrupted in these cases, in which the work may be complete:
 //   - The lock was lost, or the daemon has stopped before the lock was given back.
-//   - ctx has ended, and work has then returned nil or the error of a context.
+//   - ctx has ended, and work has then returned nil, the error of a context, or the cause of ctx.
 func (e Election) Lock(ctx context.Context, work Work) error {
 	return e.lock(ctx, e.Timeout != 0, work)
 }
@@ -84,16 +84,16 @@ func (e Election) holdLock(ctx context.Context, s *session, grant event, work Wo
 			return nil
 		}
 		err := work(ofWork, lead)
-		result = cutShort(endOf(ctx), err)
+		result = cutShort(ctx, endOf(ctx), err)
 		lead.lasts() // After a stall, the work may return before the timer of its deadline fires.
 		return err
 	})
 	isAccepted := s.giveBack(ctx, reason, err)
 	switch {
 	case reason != "":
-		result = interrupted(lockWasLost+reason, err)
+		result = interrupted(ctx, lockWasLost+reason, err)
 	case result == nil && !isAccepted:
-		result = interrupted(lockWasLost+"the daemon has not accepted its release", nil)
+		result = interrupted(ctx, lockWasLost+"the daemon has not accepted its release", nil)
 	}
 	return hasRun, result
 }

@@ -124,7 +124,7 @@ func (w *lockWait) failure(reason, why string) error {
 	if err := w.caller.Err(); err != nil {
 		return err
 	}
-	if w.stands || why == "" {
+	if w.stands || why == "" && reason != "" {
 		why = w.obstacle
 	}
 	if why != "" {

@@ -11,7 +11,8 @@ import (
 
 // ErrInterrupted means that the leadership or the context ended while the job of Once or the work of Lock ran. The work
 // may be half done or complete, and no host repeats the job in this slot. Such an error never matches the error of a
-// context, which is left to calls whose work has not begun. errors.Is and errors.As find any other error of the work.
+// context, ErrTimeout or a *TimeoutError, which are left to calls whose work has not begun. errors.Is and errors.As
+// find any other error of the work, also if that error is the cause of the context.
 var ErrInterrupted = errors.New("the leadership ended while the job ran")
 
 const (
@@ -76,11 +77,11 @@ func (e Election) call(
 	}
 	switch {
 	case reason != "":
-		err = interrupted(fmt.Sprintf("%v: %s", ErrInterrupted, reason), err)
+		err = interrupted(ctx, fmt.Sprintf("%v: %s", ErrInterrupted, reason), err)
 	case end != nil && !ran:
 		err = end
 	case end != nil:
-		err = cutShort(end, err)
+		err = cutShort(ctx, end, err)
 	case err != nil:
 		outcome.Set("status", "1")
 	default:

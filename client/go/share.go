@@ -2,7 +2,6 @@ package bellwether
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/url"
 	"time"
@@ -273,7 +272,7 @@ func (s *share) run(at *seat, t *term) {
 			outcome.Set("status", "1")
 		}
 	}
-	if err != nil && (outcome != nil || !errors.Is(err, context.Canceled)) {
+	if err != nil && (outcome != nil || isWorthLogging(s.ctx, t.lead.Reason(), err)) {
 		s.election.logf("the work of shard %d has failed: %v", at.shard, err)
 	}
 }

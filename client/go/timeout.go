@@ -6,6 +6,7 @@ import "errors"
 
 const (
 	atLimit  = "limit"
+	held     = "held"
 	noDaemon = "no_daemon"
 )
 
@@ -13,7 +14,8 @@ const (
 type TimeoutError struct {
 	// Reason is the cause that stood when the wait gave up: a reason of "pending" in docs/sessions.md, such as "held",
 	// "paused", "no_majority" or "drained", or else "limit" or "no_daemon". It is empty if no cause is known, and later
-	// releases may add words. "held" does not say that the holder gets its work done.
+	// releases may add words. "held" does not say that the holder gets its work done. That word lasts for up to a
+	// second after the lock is free, so that it also covers the moment between two holders.
 	Reason string
 
 	Text string // The same for people.

@@ -121,3 +121,10 @@ func TestATryLockWaitsAtALimitAndThenNamesTheLimit(t *testing.T) {
 		t.Errorf("after %v the try-lock gives: %v", waited, err)
 	}
 }
+
+func TestATimeoutLongAfterTheLockWasHeldNamesNoHolder(t *testing.T) {
+	err := scripted(t, livesOn, joined, pending("held"), pending("not_leading")).TryLock(context.Background(), nil)
+	if reasonOfTimeout(err) != "" || strings.Contains(err.Error(), "held") {
+		t.Errorf("the try-lock gives the reason %q: %v", reasonOfTimeout(err), err)
+	}
+}

@@ -102,6 +102,21 @@ func TestAnyOtherErrorOfTheWorkStaysVisible(t *testing.T) {
 	})
 }
 
+func expectInterruptedAndNoTimeout(t *testing.T, err error, timeout *bellwether.TimeoutError) {
+	t.Helper()
+	expectError(t, err, bellwether.ErrInterrupted, timeout.Text)
+	expect(t, errors.Is(err, bellwether.ErrTimeout) || errors.Is(err, timeout), false)
+	expect(t, errors.As(err, new(*bellwether.TimeoutError)), false)
+}
+
+func TestAnInterruptedCallHidesTheTimeoutOfAnInnerLock(t *testing.T) {
+	for _, take := range callsThatWorkOnce {
+		timeout := &bellwether.TimeoutError{Reason: "held", Text: "the inner lock is held"}
+		err := resultAfter(t, take, "loss", func(context.Context) error { return fmt.Errorf("the step: %w", timeout) })
+		expectInterruptedAndNoTimeout(t, err, timeout)
+	}
+}
+
 // An overdue is a context whose deadline has passed, and whose timer has not fired yet.
 type overdue struct{ context.Context }
 

@@ -30,8 +30,8 @@ async function campaign(election, options, wishes, wait = new Wait(options.timeo
         return session;
       } catch (error) {
         if (error instanceof BellwetherError) throw error;
-        complaint = wait.complaint(error.message, waiting.signal.aborted);
         reason = reasonOf(error);
+        complaint = wait.complaint(error.message, waiting.signal.aborted, reason);
         await pause(wait.judge(error));
       }
     }

@@ -150,7 +150,7 @@ class Session {
       else if (!this.lease.checkClock()) throw causeError('', REVOKED);
     } catch (error) {
       if (this.lease) this.lease.drop('left');
-      const { word } = this.cause; // The lines that follow the last report may end this cause.
+      const word = this.cause.word(monotonicNs()); // The lines that follow the last report may end this cause.
       const isFree = await this.decline(this.reportsEnd && isStopped(signalOfProgram));
       this.close();
       if (this.wantsSlot && !isFree) {

@@ -90,9 +90,9 @@ class LockWait extends Wait {
     return Object.assign(error, { pause, isOrdinary: true });
   }
 
-  complaint(cause, wasOpen) {
+  complaint(cause, wasOpen, reason) {
     const when = this.timeout ? `within ${this.timeout} ms` : 'at this try';
-    const why = (wasOpen && this.lastObstacle) || cause;
+    const why = (wasOpen && reason && this.lastObstacle) || cause;
     return `this call did not get the lock ${when}${why && `: ${why}`}`;
   }
 }

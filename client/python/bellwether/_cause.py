@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Mapping
 from typing import Any
 
@@ -11,6 +12,7 @@ from bellwether._leadership import log
 
 QUIET = 60.0  # Seconds. Most causes pass sooner, as at the start of a mesh.
 QUIET_AFTER_JOIN = 5.0  # A daemon that has just started has not heard its peers yet.
+LONGEST_GAP = 1.0  # A busy lock is free for a moment between two holders, and still counts as held.
 
 
 class Cause:
@@ -18,13 +20,26 @@ class Cause:
 
     def __init__(self, election: str, is_job: bool, waits_since: float, is_lock: bool = False) -> None:
         self.text = ""  # Empty if the daemon names nothing that is wrong.
-        self.reason = ""  # The word of the daemon. Unlike `text`, it also names the holder of a lock.
+        self._word = ""
+        self._word_ends_at = math.inf
         self._election = election
         self._is_job = is_job
         self._quiet_until = waits_since + QUIET
         self._goal = "for the lock" if is_lock else "to lead"
         self._logged = ""
         self._heard_at = waits_since
+
+    @property
+    def reason(self) -> str:
+        """The word of the daemon. Unlike `text`, it also names the holder of a lock."""
+        return self._word if _platform.now() < self._word_ends_at else ""
+
+    def _name(self, word: str) -> None:
+        """An empty word ends the cause."""
+        if word or self._word != "held":
+            self._word, self._word_ends_at = word, math.inf
+        else:
+            self._word_ends_at = min(self._word_ends_at, _platform.now() + LONGEST_GAP)
 
     def is_out_of_date(self) -> bool:
         """A daemon that hangs cannot say that its last cause has ended."""
@@ -34,9 +49,10 @@ class Cause:
         self._heard_at = _platform.now()
         if heard["event"] == "pending":
             self.text = heard["text"] if self._is_job or heard["reason"] not in ("not_leading", "held") else ""
-            self.reason = "" if heard["reason"] == "not_leading" else heard["reason"]
+            self._name("" if heard["reason"] == "not_leading" else heard["reason"])
         elif heard["event"] == "granted":
-            self.text = self.reason = ""
+            self.text = ""
+            self._name("")
         elif heard["event"] == "joined":
             self._quiet_until = max(self._quiet_until, _platform.now() + QUIET_AFTER_JOIN)
         # A job is silent until it gives up, because cron mails each line.

@@ -6,7 +6,7 @@ import java.util.Map;
 
 /**
  * A cause is logged after a minute and when it changes, but not by a job, nor in the first 5 s of a stream. Its word is
- * always that of the present cause.
+ * that of the present cause, but "held" lasts for a second after the lock is free.
  */
 final class CauseTest {
     private static final long SECOND = 1_000_000_000;
@@ -31,6 +31,27 @@ final class CauseTest {
         expect(List.of("held", "limit", "paused", ""),
                 reasonsOf(List.of("0 pending held", "1 lost limit", "2 lost paused", "3 lost silent"), 0));
         expect(List.of("no_daemon"), reasonsOf(List.of("0 pending held"), 4));
+        String held = "pending held";
+        String free = "pending not_leading";
+        expectReason("held", 1099, held, free);
+        expectReason("", 1100, held, free);
+        expectReason("held", 1099, held, "granted -");
+        expectReason("", 1100, held, free, free, "granted -");
+        expectReason("held", 2000, held, free, held);
+        expectReason("drained", 2000, held, free, "pending drained");
+        expectReason("", 300, held, free, "pending drained", free);
+        expectReason("limit", 300, held, free, "lost limit");
+        expectReason("", 300, held, free, "lost unknown");
+    }
+
+    // A line comes every 100 ms, from 0 on.
+    private static void expectReason(String wanted, long atMs, String... lines) {
+        Cause cause = new Cause(false, true, 0, text -> { });
+        for (int i = 0; i < lines.length; i++) {
+            String[] words = lines[i].split(" ");
+            cause.hear(new Line(Map.of("event", words[0], "reason", words[1])), i * SECOND / 10);
+        }
+        expect(List.of(wanted), List.of(cause.reason(atMs * SECOND / 1000)));
     }
 
     private static void expect(List<String> wanted, List<String> logged) {

@@ -22,6 +22,12 @@ final class LockWaitTest {
         LockWait wait = new LockWait(Options.FOR_EVER);
         Map.of(0, 200, 1000, 500, 3_600_000, 2000).forEach((waitedMs, pauseMs) ->
                 expect(wait.pauseAfterLimit(wait.start + waitedMs * MS), pauseMs, "the pause after " + waitedMs));
+        wait.hear(new Line(Map.of("event", "pending", "reason", "held", "text", "a holder")), wait.start);
+        wait.hear(new Line(Map.of("event", "pending", "reason", "not_leading")), wait.start);
+        if (!wait.failure("held", "").getMessage().endsWith(": a holder")
+                || wait.failure("", "").getMessage().contains("a holder")) {
+            throw new AssertionError("the text of a timeout does not agree with its reason");
+        }
     }
 
     // A line comes every 300 ms, from the start on.

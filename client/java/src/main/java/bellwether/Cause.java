@@ -9,6 +9,7 @@ final class Cause {
 
     private static final long QUIET = 60_000_000_000L; // Nanoseconds. Most causes pass sooner, as at a mesh's start.
     private static final long QUIET_AFTER_JOIN = 5_000_000_000L; // A new daemon has not heard its peers yet.
+    private static final long LONGEST_GAP = 1_000_000_000; // Between two holders, a busy lock still counts as held.
     private static final Set<String> ORDINARY = Set.of("not_leading", "held");
     private static final Set<String> TELLING_REFUSALS = Set.of("limit", "paused"); // Others only end a session.
 
@@ -18,6 +19,7 @@ final class Cause {
     private long quietUntil;
     private String text = "the daemon does not answer";
     private String reason = NO_DAEMON;
+    private Long freeSince; // Null unless the reason is "held", and the daemon has said that the lock is free.
     private long heardAt;
     private String logged = "";
 
@@ -35,19 +37,34 @@ final class Cause {
 
     /** The present cause as a word for programs. Unlike the text, the word also names the holder of a lock. */
     String reason(long now) {
-        return now - heardAt > Connection.SILENCE ? NO_DAEMON : reason; // A daemon that hangs ends no cause.
+        if (now - heardAt > Connection.SILENCE) return NO_DAEMON; // A daemon that hangs ends no cause.
+        return freeSince != null && now - freeSince >= LONGEST_GAP ? "" : reason;
+    }
+
+    private void name(String word) {
+        reason = word;
+        freeSince = null;
+    }
+
+    private void endCause(long now) {
+        if (!reason.equals("held")) {
+            name("");
+        } else if (freeSince == null) {
+            freeSince = now;
+        }
     }
 
     void hear(Line line, long now) {
         String event = line.text("event");
         String word = line.text("reason");
         heardAt = now;
-        reason = switch (event) {
-            case "joined", "granted" -> "";
-            case "pending" -> word.equals("not_leading") ? "" : word;
-            case "lost" -> TELLING_REFUSALS.contains(word) ? word : "";
-            default -> reason;
-        };
+        switch (word.equals("not_leading") && event.equals("pending") ? word : event) {
+            case "joined" -> name("");
+            case "not_leading", "granted" -> endCause(now);
+            case "pending" -> name(word);
+            case "lost" -> name(TELLING_REFUSALS.contains(word) ? word : "");
+            default -> { }
+        }
         boolean namesCause = isJob || !ORDINARY.contains(word);
         if (event.equals("pending")) text = namesCause ? line.text("text") : "";
         if (event.equals("joined") || event.equals("granted")) text = "";

@@ -56,7 +56,7 @@ final class LockWait extends Wait {
 
     @Override
     BellwetherException failure(String reason, String why) {
-        String text = stands || why.isEmpty() ? lastText : why;
+        String text = stands || why.isEmpty() && !reason.isEmpty() ? lastText : why;
         return BellwetherException.timeout(reason,
                 "this call did not get the lock within " + Options.text(timeout) + (text.isEmpty() ? "" : ": " + text));
     }

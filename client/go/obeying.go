@@ -1,0 +1,37 @@
+package bellwether
+
+// Whether the error of work that had to stop is a failure, or only passes on the cancellation.
+
+import (
+	"context"
+	"errors"
+	"net/url"
+	"reflect"
+)
+
+// obeys reports whether work has only passed on its cancellation, perhaps through an inner Lock or Once. reason is why
+// the leadership of that work has ended, and is empty if only the program has ended ctx.
+func obeys(ctx context.Context, reason string, err error) bool {
+	// Only the cause of a signal counts, because any other cause may be the failure for which ctx was cancelled.
+	if cause := causeOf(ctx); errors.Is(err, context.Canceled) || isSignal(cause) && errors.Is(err, cause) {
+		return true
+	}
+	var inner *interruptedError
+	if !errors.As(err, &inner) || inner.isLoss && reason == "" { // That loss, too, may be why ctx was cancelled.
+		return false
+	}
+	return inner.ofWork == nil || obeys(ctx, reason, inner.ofWork)
+}
+
+// isSignal reports whether signal.NotifyContext has set this cause, as it does since Go 1.26. The type is not exported.
+func isSignal(cause error) bool {
+	return cause != nil && reflect.TypeOf(cause).PkgPath() == "os/signal"
+}
+
+// isWorthLogging reports whether work that had to stop has returned an error of its own. A request that was cut off by
+// the cause of ctx is no such error, whatever that cause is.
+func isWorthLogging(ctx context.Context, reason string, err error) bool {
+	var request *url.Error
+	isCutOff := ctx.Err() == context.Canceled && errors.As(err, &request) && errors.Is(request.Err, causeOf(ctx))
+	return err != nil && !isCutOff && !obeys(ctx, reason, err)
+}
