@@ -10,8 +10,8 @@ Usage: tools/install-dependencies.sh [OPTION...]
   --gate     also install what the gate, .ci/run, needs: linters, clang, and the languages of the client packages
   --ci       also install what its stages need: a browser, and the servers HAProxy, nginx, PostgreSQL and PgBouncer,
              which Debian starts; cron, Prometheus, Alertmanager, OpenRC, supervisord and logrotate it only unpacks.
-             With micromamba, it also installs Nomad, and the oldest Python, Node.js and Go that the clients promise,
-             for the tests alone
+             With micromamba, it also installs Nomad, a new Python with its web servers, and the oldest Python, Node.js
+             and Go that the clients promise, for the tests alone
   --archive  also install what tests/release/run.sh needs: qemu, and the server etcd, which Debian starts
   --programs also install what the stage `programs` runs: Celery, gunicorn, Sidekiq, and the server Redis, which Debian
              starts
@@ -61,7 +61,7 @@ ci_packages=(
     faketime                                                   # Sets the clock of cron.
     libpopt0                                                   # For the unpacked logrotate.
     python3-psycopg                                            # For the relay between two databases.
-    python3-starlette uvicorn                                  # Run the Python service under a server.
+    gunicorn python3-flask python3-starlette uvicorn           # Run the Python service under a server.
     nftables                                                   # Drops packets.
     strace                                                     # Lets reads fail.
     libarchive-tools                                           # Has the tar of macOS.
@@ -81,6 +81,7 @@ list_only=false unpacked=()
 cron=/usr/local/libexec/bellwether-tests/cron
 monitoring=/usr/local/libexec/bellwether-tests/monitoring
 oldest=/usr/local/libexec/bellwether-tests/oldest
+new_python=/usr/local/libexec/bellwether-tests/new-python
 supervisors=/usr/local/libexec/bellwether-tests/supervisors
 nomad=/usr/local/libexec/bellwether-tests/nomad
 for argument in "$@"; do
@@ -95,6 +96,7 @@ for argument in "$@"; do
             [[ -x $monitoring/usr/bin/amtool ]] || unpacked+=(monitoring)
             [[ -x /usr/sbin/cron || -x $cron ]] || unpacked+=(cron)
             [[ -x $oldest/bin/node ]] || ! command -v micromamba >/dev/null || unpacked+=(oldest-runtimes)
+            [[ -x $new_python/bin/uvicorn ]] || ! command -v micromamba >/dev/null || unpacked+=(new-python)
             [[ -x $supervisors/usr/sbin/logrotate ]] || unpacked+=(supervisors)
             [[ -x $nomad/bin/nomad ]] || ! command -v micromamba >/dev/null || unpacked+=(nomad)
             ;;
@@ -175,6 +177,12 @@ unpack_supervisors() {
     done
 }
 
+# From Python 3.14 on, a pool of processes imports the program again. Debian 12's uvicorn cannot limit its shutdown.
+install_new_python() {
+    "${as_root[@]}" "$(command -v micromamba)" create --quiet --yes --prefix "$new_python" \
+        --channel conda-forge python=3.14 'uvicorn>=0.22' uvloop starlette httpx gunicorn django
+}
+
 install_missing() {
     ((${#missing[@]} == 0)) || apt install --yes --no-install-recommends "${missing[@]}" || return
     local program
@@ -185,6 +193,7 @@ install_missing() {
             monitoring) unpack prometheus . "$monitoring" && unpack prometheus-alertmanager . "$monitoring" ;;
             cron) unpack cron usr/sbin/cron "$cron" ;;
             oldest-runtimes) install_oldest_runtimes ;;
+            new-python) install_new_python ;;
             supervisors) unpack_supervisors ;;
             nomad) "${as_root[@]}" "$(command -v micromamba)" create -qy -p "$nomad" -c conda-forge nomad ;;
         esac || return

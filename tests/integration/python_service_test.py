@@ -1,21 +1,26 @@
 """The services of the README for Python, with a step of 3 s in a thread, on a voter, on a worker and under uvicorn.
 
 Whatever ends a leadership, no step overlaps another, no step is broken off, and the mesh reports no death.
+BELLWETHER_NETWORK=patient gives the meshes that timing of `bellwether init`.
 """
 
 from __future__ import annotations
 
 import contextlib
 import os
+import re
 import signal
 import subprocess
 import time
+import tomllib
 from collections.abc import Callable
+from pathlib import Path
 
 import harness
 from harness import PYTHON, Act, Node, Process, manual, until
 from harness.process import Word
 from integration.clients.fake import order
+from integration.clients.packages import oldest
 from integration.script_examples_test import STEP, TIMED_STEP, WORK, python_sample
 from integration.spring_test import replaced
 
@@ -23,41 +28,78 @@ CONFIG = '[election]\npreempt = false\n[elections.jobs]\ncandidate = "session"\n
 ASYNC_WORK = WORK.replace("print(", "print, ")
 LEASE = 2  # Seconds. A step outlasts it, so only the package keeps the next leader from beginning too early.
 STORM = 0.3  # Seconds.
+NEW_PYTHON = Path("/usr/local/libexec/bellwether-tests/new-python/bin/python3")  # From tools/install-dependencies.sh.
+UNTIL_THE_END = """import bellwether
+def work(lead):
+    print("begun")
+    print(lead.wait(), "with", lead.seconds_left(), "s left")
+"""
+FAILS_AT_A_LINE = """async def other():
+    await asyncio.to_thread(input)
+    raise ConnectionError("the mail server is down")
+stop = bellwether.stop_at_signals()
+"""
+IN_A_TASK_GROUP = """async def main():
+    async with asyncio.TaskGroup() as group:
+        group.create_task(bellwether.lead_service_async("jobs", work, stop=stop))
+        group.create_task(other())
+asyncio.run(main())
+"""
+WITH_A_FINALLY = """async def main():
+    services = [asyncio.create_task(bellwether.lead_service_async("jobs", work, stop=stop))]
+    try:
+        await asyncio.gather(*services, other())
+    finally:
+        stop.set()
+        await asyncio.wait(services)
+asyncio.run(main())
+"""
 
 
-def under_uvicorn(test: harness.TestCase, text: str) -> list[Word]:
-    if harness.run(PYTHON, "-c", "import starlette, uvicorn", status=None).status:
-        test.skipTest("it needs uvicorn and python3-starlette")
+def mesh_of(test: harness.TestCase, nodes: str, lease: float = LEASE, **options: int) -> harness.Mesh:
+    if not (network := os.environ.get("BELLWETHER_NETWORK")):
+        return test.mesh(nodes, CONFIG, lease=lease, **options)
+    mesh = test.mesh(nodes, CONFIG, start=False, **options)
+    mesh.timing = tomllib.loads(harness.run("bellwether", "init", "--hosts", "a", "--network", network).out)["timing"]
+    mesh.lease = float(mesh.timing["lease"].removesuffix("s"))
+    mesh.give(mesh.file())
+    mesh.boot()
+    return mesh
+
+
+def need_modules(test: harness.TestCase, python: Word, modules: str) -> None:
+    harness.need(str(python))
+    if harness.run(python, "-c", f"import {modules}", status=None).status:
+        test.skipTest(f"{python} needs {modules}")
+
+
+def under_uvicorn(test: harness.TestCase, text: str, python: Word = PYTHON) -> list[Word]:
+    """Without the README's option, which Debian 12's uvicorn lacks."""
+    need_modules(test, python, "starlette, uvicorn")
     folder = test.folder()
     (folder / "app.py").write_text(text)
-    return [PYTHON, "-u", "-m", "uvicorn", "app:app", "--app-dir", folder, "--port", "0"]
+    return [python, "-u", "-m", "uvicorn", "app:app", "--app-dir", folder, "--port", "0"]
 
 
-class _Service(harness.TestCase):
+class _Ends(harness.TestCase):
+    sessions = 1  # Of each host.
+    clean_exits: tuple[int, ...] = (0,)
+
     def command(self) -> list[Word]:
         raise NotImplementedError
 
-    def test_on_a_voter(self) -> None:
-        self.hosts = self.mesh("a b c", CONFIG, lease=LEASE)
-        self.play(self.hosts.nodes("a b"))
-
-    def test_on_a_worker(self) -> None:
-        self.hosts = self.mesh("a b c", CONFIG, lease=LEASE, workers=2)
-        workers: list[Node] = [self.hosts.worker("w1"), self.hosts.worker("w2")]
-        for worker in workers:
-            worker.start()
-        self.play(workers)
-
-    def play(self, hosts: list[Node]) -> None:
-        self.job, self.voter = self.hosts.job("jobs"), self.hosts["c"]
-        self.services = {host: self.start(host) for host in hosts}
-        ends: dict[str, Callable[[Node], None]] = {
+    def ends(self) -> dict[str, Callable[[Node], None]]:
+        return {
             "a drain": self.drain, "a pause": self.pause, "a restart of the daemon": self.restart_daemon,
             "SIGTERM": lambda host: self.replace(host, lambda service: service.send_signal(signal.SIGTERM)),
             "SIGINT": lambda host: self.replace(host, lambda service: service.send_signal(signal.SIGINT)),
             "a storm of signals": lambda host: self.replace(host, self.storm, (0, -signal.SIGTERM, -signal.SIGINT))}
+
+    def play(self, hosts: list[Node]) -> None:
+        self.job, self.voter = self.hosts.job("jobs"), self.hosts["c"]
+        self.services = {host: self.start(host) for host in hosts}
         token = 0
-        for name, end in ends.items():
+        for name, end in self.ends().items():
             step = self.young_step(above=token)
             token = step.token
             end(next(host for host in hosts if host.name == step.node))
@@ -65,7 +107,7 @@ class _Service(harness.TestCase):
             self.assert_no_death(name)
         step = self.young_step(above=token)
         for host in sorted(hosts, key=lambda host: host.name == step.node):  # The standby goes first.
-            self.assertEqual(self.services[host].stop(), 0, self.services[host].output())
+            self.assertIn(self.services[host].stop(), self.clean_exits, self.services[host].output())
         self.assertTrue(self.is_idle(), "a step was broken off")
         self.assert_no_death("the stop of both")
 
@@ -75,7 +117,8 @@ class _Service(harness.TestCase):
 
     def young_step(self, above: int) -> Act:
         """The next end must come in the middle of a step, and a standby must be ready to begin at once."""
-        until(lambda: all(host.election("jobs").get("sessions") == 1 for host in self.services), "both services stand")
+        until(lambda: all(host.election("jobs").get("sessions") == self.sessions for host in self.services),
+              "both services stand")
         return until(lambda: [act for act in self.job.acts() if act.token > above
                               and harness.now() - act.begin < STEP * 1e9 / 2], "a step has just begun")[-1]
 
@@ -105,10 +148,10 @@ class _Service(harness.TestCase):
                 os.kill(service.pid, signal.SIGINT)
                 time.sleep(0.00001)
 
-    def replace(self, host: Node, send: Callable[[Process], None], statuses: tuple[int, ...] = (0,)) -> None:
+    def replace(self, host: Node, send: Callable[[Process], None], statuses: tuple[int, ...] = ()) -> None:
         service = self.services[host]
         send(service)
-        self.assertIn(service.wait(), statuses, service.output())
+        self.assertIn(service.wait(), statuses or self.clean_exits, service.output())
         self.assert_quiet_exit(service)
         self.services[host] = self.start(host)
 
@@ -119,6 +162,19 @@ class _Service(harness.TestCase):
         for host in {self.voter, *self.services}:
             self.assertNotRegex(str(host.findings()), "job_died|job_failed|job_froze|grace_too_short", after)
         self.assertNotRegex(self.voter.cli("history", "--election", "jobs").out, "died|interrupted|lost|closed", after)
+
+
+class _Service(_Ends):
+    def test_on_a_voter(self) -> None:
+        self.hosts = mesh_of(self, "a b c")
+        self.play(self.hosts.nodes("a b"))
+
+    def test_on_a_worker(self) -> None:
+        self.hosts = mesh_of(self, "a b c", workers=2)
+        workers: list[Node] = [self.hosts.worker("w1"), self.hosts.worker("w2")]
+        for worker in workers:
+            worker.start()
+        self.play(workers)
 
 
 class Sync(_Service):
@@ -145,7 +201,7 @@ class Uvicorn(_Service):
 
 class ErrorUnderUvicorn(harness.TestCase):
     def test_an_error_of_the_work_ends_the_server_and_the_standby_takes_over(self) -> None:
-        a, b = self.mesh("a b", CONFIG, lease=2)
+        a, b = mesh_of(self, "a b")
         failing = a.spawn(*under_uvicorn(self, replaced(python_sample("lifespan"), ASYNC_WORK, "lambda: 1 / 0)")))
         failing.wait()
         self.assertRegex(failing.output(), "(?s)the work of jobs has failed.*ZeroDivisionError")
@@ -155,7 +211,7 @@ class ErrorUnderUvicorn(harness.TestCase):
 
 class CalledOffHandOver(harness.TestCase):
     def test_a_slow_step_is_not_warned_of_while_its_host_keeps_the_lease(self) -> None:
-        a, b = self.mesh("a b", CONFIG, lease=3)
+        mesh = a, b = mesh_of(self, "a b", lease=3)
         step = 'print("begun", lead.token); lead.wait(); print("asked"); input()'
         text = replaced(replaced(python_sample("lead_service("), WORK, step), "stop=", "grace=60, stop=")
         service = a.spawn(PYTHON, "-uc", text, stdin=subprocess.PIPE)
@@ -166,17 +222,79 @@ class CalledOffHandOver(harness.TestCase):
         service.until_says("asked")
         successor.stop()
         transfer.wait()
-        harness.holds(lambda: a.leads("jobs"), "a leads beyond the last deadline of the step", 5)
+        harness.holds(lambda: a.leads("jobs"), "a leads beyond the last deadline of the step", mesh.lease + 2)
         order(service, "return")
         until(lambda: service.output().count("begun") == 2, "the work begins again")
         self.assertNotIn("beside the next leader", service.output())
 
 
+class DeadDaemon(harness.TestCase):
+    def test_a_service_a_shard_and_a_lock_end_before_their_deadline(self) -> None:
+        mesh = a, = mesh_of(self, "a", lease=20)
+        programs = [a.spawn(PYTHON, "-uc", UNTIL_THE_END + call) for call in (
+            "bellwether.lead_service('jobs', work)", "bellwether.lead_shards('orders', 1, work)",
+            "with bellwether.lock('migrate') as held: work(held)")]
+        for program in programs:
+            program.until_says("begun")
+        a.kill()
+        for program in programs:
+            left = until(lambda: re.search(r"expired with (\S+) s left", program.output()), "the work ends")[1]
+            self.assertTrue(0 < float(left) <= mesh.lease / 10, left)
+
+
+class WorkThatCannotStop(harness.TestCase):
+    def test_the_process_warns_and_keeps_the_lead_until_the_work_returns(self) -> None:
+        a, b = mesh_of(self, "a b")
+        text = replaced(python_sample("lead_service("), "stop=", "grace=1, stop=")
+        service = a.spawn(PYTHON, "-uc", replaced(text, "lead.wait(1)", "input()"), stdin=subprocess.PIPE)
+        service.until_says("with token")
+        standby = b.spawn(PYTHON, "-uc", text)
+        until(lambda: len(a.election("jobs")["candidates"]) == 2, "b could take over")
+        service.send_signal(signal.SIGTERM)
+        service.until_says("the work of jobs has not returned 1 s after it was asked to stop")
+        harness.holds(lambda: a.leads("jobs"), "the step runs alone", 2 * LEASE)
+        order(service, "return")
+        standby.until_says("with token")
+        self.assertEqual((service.wait(), service.output().count("has not returned")), (0, 1))
+
+
+class BesideCodeThatFails(harness.TestCase):
+    """The README's advice for `gather`. The other code fails in a step that outlasts the lease."""
+
+    def play(self, main: str, python: Word = PYTHON) -> None:
+        mesh = a, b = mesh_of(self, "a b")
+        job = mesh.job("jobs")
+        service = python_sample("asyncio.run(").partition("if __name__")[0]
+        text = TIMED_STEP + replaced(service, ASYNC_WORK, f"step, lead, {2 * STEP})") + FAILS_AT_A_LINE + main
+
+        def start(host: Node) -> Process:
+            return host.spawn(python, "-c", text, stdin=subprocess.PIPE, env={"JOURNAL": str(job.journal)})
+
+        failing = start(a)
+        until(job.lines, "a works")
+        start(b)
+        until(lambda: len(a.election("jobs")["candidates"]) == 2, "b could take over")
+        steps = len(job.acts())
+        until(lambda: len(job.acts()) > steps, "another step has just begun")
+        order(failing, "fail")
+        self.assertEqual(failing.wait(), 1)
+        self.assertIn("the mail server is down", failing.output())
+        until(lambda: job.acts()[-1].node == "b", "b works")
+        self.assertEqual([line.word for line in job.lines() if line.node == "a"], ["start", "stop"] * (steps + 1))
+        job.judge()
+
+    def test_a_task_group(self) -> None:
+        self.play(IN_A_TASK_GROUP)
+
+    def test_gather_with_a_finally(self) -> None:
+        self.play(WITH_A_FINALLY, oldest("python3"))
+
+
 class Guide(harness.TestCase):
-    def test_it_prints_the_programs_that_the_tests_above_run(self) -> None:
-        first, *others = manual.blocks("docs/getting-started.md", "python")
-        self.assertEqual([replaced(first, 'print("working, token", lead.token, flush=True)', WORK), *others],
-                         manual.blocks("client/python/README.md", "python")[:3])
+    def test_it_prints_the_program_that_the_tests_above_run(self) -> None:
+        program, = manual.blocks("docs/getting-started.md", "python")
+        self.assertEqual(replaced(program, 'print("working, token", lead.token, flush=True)', WORK),
+                         python_sample("lead_service("))
 
 
 if __name__ == "__main__":

@@ -4,7 +4,8 @@
         while lead.may_act():
             step(lead.token)  # A short piece at a time.
 
-    bellwether.lead_service("jobs", work, stop=bellwether.stop_at_signals())
+    if __name__ == "__main__":  # A pool of processes imports this file again.
+        bellwether.lead_service("jobs", work, stop=bellwether.stop_at_signals())
 """
 
 from bellwether._lead import Lead, lead
