@@ -1,4 +1,4 @@
-"""Why a slot starts once. As with invariant.py, Z3 checks this file, so you need not trust it.
+"""Why a slot starts once. Z3 checks this file, so you need not trust it.
 
 Two claims that have started share a voter. Its later answer has told of the other claim, which was not withdrawn.
 """
@@ -6,8 +6,8 @@ Two claims that have started share a voter. Its later answer has told of the oth
 from z3 import And, Implies, Not, Or
 
 from logic import Facts, Flag, Part
-from slot_model import LEASE, Answer, Claim, Slot, Start, author, confirms, given, is_intact, life_of, tells
-from state import Voter, member
+from quorums import Voter, member
+from slot.model import LEASE, Answer, Claim, Slot, Start, author, confirms, given, is_intact, life_of, tells
 
 
 def has_started(s: Slot, v: Voter, c: Claim) -> Flag:

@@ -5,14 +5,15 @@ so a host may freeze or die anywhere. Ranks, advice and hand-overs only choose a
 A `rule` is a safety rule that a story takes out; a `need` says what the step is, or assumes. The model is freer than
 the code where the proof allows that. Each step names the functions of protocol/ that implement it.
 
-docs/internals/verification.md#the-proof lists what the code does beyond this model.
+docs/internals/verification.md#one-election lists what the code does beyond this model.
 """
 
 from z3 import And, If, Implies, Not, Or
 
+from election.state import (NOBODY, Ack, Campaign, Heartbeat, Life, State, Term, claim, echo, is_grant, is_idle, lease,
+                            life, receiver, sender, sent, since, term, voted, voter, worth)
 from logic import ALL, Flag, Step, Time, larger, smaller
-from state import (NOBODY, Ack, Campaign, Heartbeat, Life, Quorum, State, Term, Voter, claim, echo, is_grant, is_idle,
-                   lease, life, overlap, receiver, sender, sent, since, term, voted, voter, worth)
+from quorums import Quorum, Voter, overlap
 
 # --- The theorems ---
 

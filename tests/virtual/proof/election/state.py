@@ -3,19 +3,14 @@
 There is any number of each. All times are true time, which no host knows; `clocks` in model.py allows for that.
 """
 
-from collections.abc import Callable
 from typing import Annotated
 
-from z3 import And, Const, DeclareSort, Implies, IntSort
+from z3 import Const, DeclareSort, IntSort
 
-from logic import Flag, Machine, Time, Value, function
+from logic import Flag, Time, Value, function
+from quorums import Quorum, Voter, Voters
 
 Term = Annotated[Value, IntSort()]
-
-Voter = Annotated[Value, DeclareSort("Voter")]
-Quorum = Annotated[Value, DeclareSort("Quorum")]
-member = function("member", Voter, Quorum, Flag)
-common = function("common", Quorum, Quorum, Voter)
 
 # One run of a daemon. A life that is no voter's is a worker's.
 Life = Annotated[Value, DeclareSort("Life")]
@@ -44,15 +39,6 @@ receiver = function("receiver", Ack, Life)
 echo = function("echo", Ack, Time)
 worth = function("worth", Ack, Time)  # How long the receiver counts on the voter, from the echo.
 voted = function("voted", Ack, Term)
-
-
-def overlap(q: Quorum, r: Quorum) -> Flag:
-    return And(member(common(q, r), q), member(common(q, r), r))
-
-
-class Voters(Machine):
-    def all_of(self, q: Quorum, holds: Callable[[Voter], Flag]) -> Flag:
-        return self.every(Voter, lambda v: Implies(member(v, q), holds(v)))
 
 
 class State(Voters):

@@ -9,10 +9,11 @@ from dataclasses import dataclass
 
 from z3 import And, Implies, Not, Or
 
+from election.model import promise, quarantine
+from election.state import (NOBODY, Ack, Campaign, Heartbeat, Life, State, claim, echo, is_grant, is_idle, lease, life,
+                            receiver, sender, sent, since, term, voted, voter, worth)
 from logic import Facts, Flag, Part, Time, larger
-from model import promise, quarantine
-from state import (NOBODY, Ack, Campaign, Heartbeat, Life, State, Voter, claim, echo, is_grant, is_idle, lease, life,
-                   member, receiver, sender, sent, since, term, voted, voter, worth)
+from quorums import Voter, member
 
 PARTS: list[Part] = []
 

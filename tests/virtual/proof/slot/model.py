@@ -9,9 +9,10 @@ from typing import Annotated
 from z3 import And, DeclareSort, Implies, IntSort, Not, Or, Real
 
 from logic import ALL, Flag, Step, Time, Value, function
-from state import Quorum, Voter, Voters, overlap
+from quorums import Quorum, Voter, Voters, overlap
 
-# No host counts on an echo for longer, and no quarantine of new state is shorter (6.3, and `clocks` in model.py).
+# No host counts on an echo for longer, and no quarantine of new state is shorter. See 6.3, and `clocks` in
+# election/model.py.
 LEASE = Real("longest count")
 
 Start = Annotated[Value, IntSort()]  # The lives of each voter are numbered.
