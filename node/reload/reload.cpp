@@ -147,12 +147,16 @@ void Reload::describe_changes(Reading& reading) const {
     reading.after_restart = first_of(differences(reading.next, reading.file));
     if (!reading.after_restart.empty()) {
         lines.push_back(fmt::format("in effect after a restart: {}", fmt::join(reading.after_restart, ", ")));
-        // A setting that the file warns of would take effect with that restart, and might end a service.
-        std::vector<std::string> warnings;
-        for (const ConfigError& warning : reading.file.warnings) warnings.push_back(to_line(running_.file, warning));
-        for (const std::string& warning : first_of(warnings, lines)) lines.push_back("warning: " + warning);
     }
-    if (lines.empty()) lines.push_back(nothing_has_changed(running_.file));
+    if (lines.empty()) {
+        lines.push_back(nothing_has_changed(running_.file));
+        return;
+    }
+    // A template may have written the file, and then no person has seen what `bellwether check` says of it.
+    std::vector<std::string> warnings;
+    warnings.reserve(reading.file.warnings.size());
+    for (const ConfigError& warning : reading.file.warnings) warnings.push_back(to_line(running_.file, warning));
+    for (const std::string& warning : first_of(warnings, lines)) lines.push_back(warning_prefix + warning);
 }
 
 void Reload::take(const Hands& hands) {

@@ -46,7 +46,10 @@ std::string nothing_has_changed(const std::filesystem::path& file) {
 }
 
 protocol::ControlReply accept_reload(const std::vector<std::string>& changes) {
-    for (const std::string& line : changes) spdlog::info("the configuration was read again: {}", line);
+    for (const std::string& line : changes) {
+        const auto level = line.starts_with(warning_prefix) ? spdlog::level::warn : spdlog::level::info;
+        spdlog::log(level, "the configuration was read again: {}", line);
+    }
     return {.id = 0, .done = true, .reason = "", .text = lines_of(changes)};
 }
 

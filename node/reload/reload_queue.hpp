@@ -39,6 +39,9 @@ using Mistakes = std::vector<std::string>;  // Why a reload is refused, one per 
 // Names the file, because the operator may have edited another copy.
 [[nodiscard]] std::string nothing_has_changed(const std::filesystem::path& file);
 
+// An accepted reload logs the lines that begin with this as warnings.
+inline constexpr const char* warning_prefix = "warning: ";
+
 // Each logs the lines, and returns them as the reply.
 [[nodiscard]] protocol::ControlReply accept_reload(const std::vector<std::string>& changes);
 [[nodiscard]] protocol::ControlReply refuse_reload(const Mistakes& mistakes);

@@ -2,6 +2,7 @@
 
 import os
 import re
+import signal
 import tempfile
 import tomllib
 from concurrent.futures import ThreadPoolExecutor
@@ -142,6 +143,18 @@ class Reloads(harness.SteadyCase):
         self.assertEqual(mesh.reload(mesh.file(), "c a b"), "in effect now: node d is gone")
         until(lambda: "refuses the key" in mesh["d"].cli("status", status=None).text, "d is refused")
         self.assertEqual(mesh.leader(among="a b c"), leader)
+
+    def test_a_file_that_leaves_two_voters_is_applied_with_the_warning_of_check(self):
+        a, b, c = mesh = self.mesh()
+        c.kill()
+        file = mesh.file("a b")
+        said = a.reload(file)
+        warning, = re.findall("two voters: .*", a.cli("check", a.file).text)
+        self.assertRegex(said, f"^in effect now: node c is gone\n.*\nwarning: .*{re.escape(warning)}$")
+        self.assertRegex(a.reload(file), "^nothing has changed in .*$")
+        b.file.write_text(file)
+        b.signal(signal.SIGHUP)
+        until(lambda: re.search(f" warn .*{re.escape(warning)}", b.log()), "the log of b has the warning")
 
     def test_a_file_that_would_break_the_mesh_is_refused(self):
         mesh = self.mesh(keys=True)

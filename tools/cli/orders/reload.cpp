@@ -14,9 +14,9 @@ void add_reload(CLI::App& app, int& exit_status) {
         "preemption, metadata, checks");
     add_order_options(*reload, *options);
     reload->footer(
-        "Prints which changes are in effect now, which need a restart, and in which order to restart the daemons. If "
-        "the file has an error, nothing is applied. Run it on each host. If you have raised the priority of a host, "
-        "begin there.\n"
+        "Prints which changes are in effect now, which need a restart, and in which order to restart the daemons. "
+        "After a change it also prints the warnings of the file. If the file has an error, nothing is applied. Run it "
+        "on each host. If you have raised the priority of a host, begin there.\n"
         "Example:\n"
         "  bellwether check /etc/bellwether/mesh.toml && bellwether reload");
     reload->callback([options, &exit_status] { exit_status = give_order("reload", *options); });

@@ -223,9 +223,11 @@ TEST_F(AReload, OfAVoterThatIsGoneKeepsItWhileItVotes) {
     const std::string text = file_with({keys[0].public_key});
     const std::size_t charlie = text.rfind("[[node]]");
     write(text.substr(0, charlie) + text.substr(text.find("[security]")));
-    EXPECT_EQ(outcome(reload).text,
-              "in effect now: node charlie is gone\n"
-              "the voters become alpha, bravo, one after the other: `bellwether status` shows how far that is");
+    EXPECT_THAT(outcome(reload).text,
+                testing::MatchesRegex(
+                    "in effect now: node charlie is gone\n"
+                    "the voters become alpha, bravo, one after the other: `bellwether status` shows how far that is\n"
+                    "warning: [^\n]*: two voters: [^\n]*"));
     EXPECT_EQ(applied->nodes.size(), 2U);
     ASSERT_EQ(applied->departing.size(), 1U);
     EXPECT_EQ(applied->departing.front().public_keys, std::vector{keys[2].public_key});
