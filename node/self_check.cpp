@@ -55,7 +55,7 @@ std::string why_no_access(const std::filesystem::path& state) {
 std::optional<std::string> objection_of_ids(const std::filesystem::path& state, const Config& config,
                                             const NodeConfig& self) {
     try {
-        return KnownIds::read(state).objection(config, self);
+        return KnownIds::read(state).objection(config, self, KnownIds::Steps::harmless);
     } catch (const ReadError& failure) {
         return failure.what();
     }
@@ -116,6 +116,8 @@ std::optional<protocol::Trouble> SelfCheck::loss_of_state() {
     return protocol::Trouble{"state_deleted", worst == Fate::replaced ? of_copy : ""};
 }
 
+// Heartbeats and `status --check` cut this text at any place. So a step that can do harm either follows its condition,
+// or is left out.
 std::string SelfCheck::why_no_start() {
     if (std::error_code ignored; !std::filesystem::is_regular_file(file_, ignored)) {
         return file_.string() + " is no file any more";

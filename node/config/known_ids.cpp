@@ -66,12 +66,13 @@ void KnownIds::learn(const Config& config, const NodeConfig& self) {
     for (auto& [id, node] : newest) nodes.push_back(std::move(node));
 }
 
-std::optional<std::string> KnownIds::objection(const Config& config, const NodeConfig& self) const {
+std::optional<std::string> KnownIds::objection(const Config& config, const NodeConfig& self, Steps steps) const {
     const std::string renumbering = std::string{"Renumbering can make two leaders: see "} + protocol::manual::ids;
     std::optional<std::string> error = reused_id(config, nodes);
     if (own != protocol::NodeId{} && own != self.id) {
         error = self.name + " has the id " + std::to_string(own.value) + " in its state, and " +
                 std::to_string(self.id.value) + " in the file: nodes recognise each other by their ids";
+        if (steps == Steps::harmless) return *error + ". Restore the old file. " + renumbering;
         if (std::ranges::none_of(config.nodes, [&](const NodeConfig& node) { return node.id == own; })) {
             return *error +
                    ". Restore the old file. Only if `bellwether member add` has added this host anew to a mesh that "

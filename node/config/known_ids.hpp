@@ -2,6 +2,7 @@
 // gives an id to another host, two hosts count as the same voter, and each can be part of another majority.
 #pragma once
 
+#include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
@@ -25,8 +26,12 @@ struct KnownIds {
 
     void learn(const Config& config, const NodeConfig& self);
 
+    // A text that may be cut, as in a heartbeat, gets only harmless steps: the cut could part a step from its warning.
+    enum class Steps : std::uint8_t { all, harmless };
+
     // Why `self` must not start with this configuration, and what would be right.
-    [[nodiscard]] std::optional<std::string> objection(const Config& config, const NodeConfig& self) const;
+    [[nodiscard]] std::optional<std::string> objection(const Config& config, const NodeConfig& self,
+                                                       Steps steps = Steps::all) const;
 };
 
 }  // namespace bellwether::node

@@ -74,6 +74,22 @@ class Ids(harness.TestCase):
         a.start(file=mesh.file())
         self.assertIn("which is that of d", a.reload(reuses_d, status=None))
 
+    def test_a_remedy_that_a_heartbeat_carries_keeps_its_warning(self):
+        for name in "a", 32 * "a":
+            with self.subTest(name=name):
+                node, b, _ = mesh = self.mesh(f"{name} b c", start=False)
+                node.file = self.folder() / (250 * "f")
+                mesh.start(mesh, file=mesh.file())
+                node.file.write_text(mesh.file(**{name: {"id": 65000}}))
+                for host in node, b:
+                    self.assertRegex(host.until_finding("reload_refused")["sentence"],
+                                     r"Restore the old file\. Renumbering can make two leaders: .*changes\.md$")
+                    self.assertNotIn("delete", host.cli("status", status=None).text)
+                node.stop()
+                self.assertRegex(node.refused_start(), "Only if .* delete its state directory, with the votes and "
+                                                       r"records in it\. Renumbering can make two leaders")
+                mesh.stop()
+
     def test_a_stopped_mesh_can_be_renumbered_on_purpose(self):
         mesh = self.mesh("a b c", lease=1)
         before = mesh.leader().token
