@@ -83,4 +83,10 @@ std::vector<std::string> why_jobs_need(const Status& status, const std::string& 
     return troubles;
 }
 
+bool do_jobs_lack_disks(const Status& status, const std::string& without_voter) {
+    std::vector<VoterClock> writers = job_voters(status).writers;
+    std::erase_if(writers, [&](const VoterClock& each) { return each.voter == without_voter; });
+    return writers.size() < status.quorum;
+}
+
 }  // namespace bellwether::protocol

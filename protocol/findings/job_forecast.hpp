@@ -16,4 +16,8 @@ namespace bellwether::protocol {
 // because a repair must remain possible then.
 [[nodiscard]] std::vector<std::string> why_jobs_need(const Status& status, const std::string& voter);
 
+// Whether too few voters could write a record without this voter, or with all of them if the name is empty. Then no job
+// starts. Otherwise only the clocks are in the way, and a job still starts while they show the same slot.
+[[nodiscard]] bool do_jobs_lack_disks(const Status& status, const std::string& without_voter);
+
 }  // namespace bellwether::protocol

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <functional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "protocol/base/advice.hpp"
@@ -115,6 +116,40 @@ std::vector<std::string> unheard_by(const Status& status, const PeerStatus& peer
     return missing;
 }
 
+// A new voter must copy the records of the voters that it needs, and write them to its own disk. A voter hands out no
+// records while it cannot write its own (19.8).
+struct RecordSources {
+    std::size_t heard = 0;  // Voters, with this node if it is one.
+    std::size_t with_state = 0;
+    std::size_t able = 0;  // They have stored state, and a sound disk.
+    bool is_own_disk_bad = false;  // That of the new voter.
+    std::vector<std::string> bad_disks{};  // "the disk of c is full"
+    std::string repair{};
+};
+
+RecordSources record_sources(const std::string& new_voter, const Status& status) {
+    RecordSources sources;
+    const auto add = [&](const std::string& name, bool has_state, const SelfReport& report) {
+        ++sources.heard;
+        sources.with_state += has_state ? 1U : 0U;
+        for (const auto& [code, fault] :
+             {std::pair{"disk_full", " is full"}, std::pair{"disk_fails", " cannot be written"},
+              std::pair{"slow_disk", " is too slow"}}) {
+            if (std::ranges::count(report.troubles, code, &Trouble::code) == 0) continue;
+            sources.is_own_disk_bad = sources.is_own_disk_bad || name == new_voter;
+            sources.bad_disks.push_back("the disk of " + name + fault);
+            sources.repair += (sources.repair.empty() ? "" : "; ") + finding_of(name, {code, ""}).remedy;
+            return;
+        }
+        sources.able += has_state ? 1U : 0U;
+    };
+    if (status.voter) add(status.name, !status.new_state, status.report);
+    for (const PeerStatus& peer : status.peers) {
+        if (peer.voter && status.hears(peer)) add(peer.name, peer.votes || !peer.new_state, peer.report);
+    }
+    return sources;
+}
+
 Finding new_disk(const std::string& name, const Status& status) {
     const auto is_new = [](const PeerStatus& peer) { return !peer.voter || peer.new_state; };
     if (status.new_state && std::all_of(status.peers.begin(), status.peers.end(), is_new)) {
@@ -139,12 +174,23 @@ Finding new_disk(const std::string& name, const Status& status) {
         new_disks += peer.new_state ? 1 : 0;
         is_first_start = is_first_start && peer.new_state;
     }
-    std::string needed = amount(std::min(status.quorum, status.voters - 1), "voter") + " with stored state";
+    const std::size_t enough = std::min(status.quorum, status.voters - 1);
+    std::string needed = amount(enough, "voter") + " with stored state";
     if (is_first_start && new_disks < status.quorum) {
         needed += ", or any " + text(status.quorum - 1) + " if this is the first start of the mesh";
     }
-    return {"new_disk", name + " does not vote: it has no stored state, so it must first hear " + needed,
-            "start the other voters"};
+    const std::string lack = name + " does not vote: it has no stored state, ";
+    const RecordSources sources = record_sources(name, status);
+    const bool needs_bad_disk = sources.is_own_disk_bad || (!sources.bad_disks.empty() && sources.able < enough);
+    if (is_first_start || !needs_bad_disk) {
+        return {"new_disk", lack + "so it must first hear " + needed, "start the other voters"};
+    }
+    const std::string no_copy = "copy the records of scheduled jobs while " + joined(sources.bad_disks);
+    if (sources.with_state >= enough || sources.heard >= status.voters) {
+        return {"new_disk", lack + "and cannot " + no_copy, sources.repair};
+    }
+    return {"new_disk", lack + "so it must first hear " + needed + ", and may be unable to " + no_copy,
+            "start the other voters, and " + sources.repair};
 }
 
 Finding cloned_node(const std::string& name, const std::vector<std::string>& addresses) {

@@ -126,18 +126,19 @@ class TroubledVoter(_RollOut):
             file.unlink()
         host.start()
 
-    def expect_that_only_c_may_go(self, trouble):
+    def expect_that_only_c_may_go(self, verdict, row, need):
         a, b, c = self.hosts
         for host in a, b:
             until(lambda: host.cli("forecast", status=None).status == 1, f"{host} knows of the trouble")
             said = host.run("bash", "-c", f"systemctl() {{ :; }}; reboot() {{ :; }}\n{self.REBOOT}", status=1).text
-            self.assertRegex(said, f"demo would start no scheduled job without {host}, because {trouble}")
+            self.assertIn(verdict.format(host), said)
+            self.assertRegex(said, f"(?m)^{host} .*{row}$")
             self.assertFalse(host.status()["draining"])
             forecast = json.loads(host.cli("forecast", "--json", status=1).out)
             self.assertEqual((forecast["survivable_failures"], len(forecast["jobs_need_this_voter"])), (1, 1))
             host.cli("forecast", "--election", "default")
             host.cli("forecast", "--election", "backups", status=1)
-        self.assertIn("but its scheduled jobs need a and b", c.cli("forecast").out)
+        self.assertIn(f"but its scheduled jobs {need} a and b", c.cli("forecast").out)
 
     def test_a_full_disk_keeps_the_others_up_and_its_voter_is_replaced(self):
         c = self.hosts["c"]
@@ -146,7 +147,8 @@ class TroubledVoter(_RollOut):
         until(self.run_job, "the job runs")
         disk.use_up_room()
         c.until_finding("disk_full")
-        self.expect_that_only_c_may_go("the disk of c is full")
+        self.expect_that_only_c_may_go("demo would start no scheduled job without {}, because the disk of c is full",
+                                       "no scheduled job starts", "need")
 
         program = self.roll_out(LINE.replace("c b a", "c"))
         self.give_empty_disk(c, meanwhile=lambda: until(self.run_job, "the job runs without c"))
@@ -167,12 +169,29 @@ class TroubledVoter(_RollOut):
         self.assertEqual(program.wait(), 0, program.output())
         until(self.run_job, "the job runs again")
 
+    def test_a_voter_that_is_replaced_out_of_turn_names_the_full_disk_that_it_waits_for(self):
+        a, b, c = self.hosts
+        disk = Disk(c, self.enterContext(ExitStack()))
+        self.hosts.boot()
+        until(self.run_job, "the job runs")
+        disk.use_up_room()
+        until(lambda: self.run_job() and "does not count for scheduled jobs" in c.log(), "c cannot write a record")
+        a.kill()
+        a.wipe()
+        a.start()
+        for host in a, b:
+            until(lambda: "the disk of c is full" in host.until_finding("new_disk")["sentence"], f"{host} names c")
+            self.assertRegex(host.until_finding("new_disk")["remedy"], "^make room .* of c$")
+        disk.make_room()
+        until(lambda: a.status()["votes"], "a votes")
+
     def test_a_wrong_clock_keeps_the_others_up(self):
         clock = Dials(self.hosts["c"])
         self.hosts.boot()
         until(self.run_job, "the job runs")
         clock.move_clock(-3600)
-        self.expect_that_only_c_may_go("the clock of c is 60 min behind")
+        self.expect_that_only_c_may_go("demo: scheduled jobs may not start without {}, because the clock of c is 60",
+                                       "scheduled jobs may not start", "may need")
 
 
 class Waits(_RollOut):

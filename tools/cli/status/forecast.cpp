@@ -64,17 +64,26 @@ bool passes(const Status& status, const MeshForecast& forecast) {
 std::string verdict_of(const Status& status, const MeshForecast& forecast) {
     if (!forecast.without_leader.empty()) return ": no node leads " + label_without_leader(status) + " now";
     if (!do_elections_survive(forecast)) return " may not survive the next failure";
-    if (const auto troubles = why_jobs_need(status, status.name); !troubles.empty())
-        return " would start no scheduled job without " + status.name + ", because " + protocol::joined(troubles);
-    const std::string survives =
-        " survives the failure of any " +
-        protocol::amount(forecast.survivable_failures, involves_workers(status) ? "voter" : "host");
-    if (do_jobs_lack_majority(status)) return survives + ", but no scheduled job can start now";
-    std::vector<std::string> needed;
-    for (const protocol::HostDeath& death : forecast.deaths) {
-        if (!why_jobs_need(status, death.host).empty()) needed.push_back(death.host);
+    if (const auto troubles = why_jobs_need(status, status.name); !troubles.empty()) {
+        return (do_jobs_lack_disks(status, status.name) ? " would start no scheduled job"
+                                                        : ": scheduled jobs may not start") +
+               (" without " + status.name + ", because " + protocol::joined(troubles));
     }
-    return survives + (needed.empty() ? "" : ", but its scheduled jobs need " + protocol::joined(needed));
+    std::string survives = " survives the failure of any " +
+                           protocol::amount(forecast.survivable_failures, involves_workers(status) ? "voter" : "host");
+    if (do_jobs_lack_majority(status)) {
+        return survives + (do_jobs_lack_disks(status, "") ? ", but no scheduled job can start now"
+                                                          : ", but scheduled jobs may not start now");
+    }
+    std::vector<std::string> needed;
+    bool is_certain = true;
+    for (const protocol::HostDeath& death : forecast.deaths) {
+        if (why_jobs_need(status, death.host).empty()) continue;
+        needed.push_back(death.host);
+        is_certain = is_certain && do_jobs_lack_disks(status, death.host);
+    }
+    if (needed.empty()) return survives;
+    return survives + ", but its scheduled jobs " + (is_certain ? "need " : "may need ") + protocol::joined(needed);
 }
 
 std::string as_text(const Status& status, const MeshForecast& forecast, const protocol::Findings& faults,
@@ -137,8 +146,8 @@ void add_forecast(CLI::App& app, int& exit_status) {
     forecast->add_flag("--json", options->json, "Print one JSON object");
     forecast->footer(
         "Exit status: 0 if any one voter may fail, 1 if the next failure may end a leadership, if an election has no "
-        "leader now, or if scheduled jobs need this voter because another has a full disk or a wrong clock, 3 if this "
-        "host is a worker or does not know the election, 4 if no daemon answered.\n"
+        "leader now, or if scheduled jobs need this voter because another has a full or failing disk or a wrong "
+        "clock, 3 if this host is a worker or does not know the election, 4 if no daemon answered.\n"
         "Example:\n"
         "  bellwether forecast || echo 'do not restart a host now'");
     forecast->callback([options, forecast, &exit_status] {

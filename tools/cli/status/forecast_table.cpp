@@ -73,8 +73,9 @@ Cell consequence(const protocol::Status& status, const protocol::HostDeath& deat
 
 Cell consequence_with_jobs(const protocol::Status& status, const protocol::HostDeath& death) {
     if (!death.has_quorum || why_jobs_need(status, death.host).empty()) return consequence(status, death);
-    return {(death.changes.empty() ? "" : consequence(status, death).text + "; ") + "no scheduled job starts",
-            Colour::bad};
+    const char* jobs =
+        do_jobs_lack_disks(status, death.host) ? "no scheduled job starts" : "scheduled jobs may not start";
+    return {(death.changes.empty() ? "" : consequence(status, death).text + "; ") + jobs, Colour::bad};
 }
 
 // "any of 20 workers", "workers take over 12 or 13 shards of orders"

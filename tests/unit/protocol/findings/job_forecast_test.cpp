@@ -34,6 +34,15 @@ TEST_F(AJobForecast, NeedsNoVoterInAMeshThatIsWellOrHasNoJobs) {
     EXPECT_THAT(why_jobs_need(status, "alpha"), IsEmpty());
 }
 
+TEST_F(AJobForecast, IsCertainOfDisksAndNotOfClocks) {
+    status.peers[1].unix_s += 7 * minute;
+    EXPECT_FALSE(do_jobs_lack_disks(status, "alpha"));
+    status.peers[0].report.troubles = {{"disk_fails", ""}};
+    EXPECT_TRUE(do_jobs_lack_disks(status, "alpha"));
+    EXPECT_TRUE(do_jobs_lack_majority(status));
+    EXPECT_FALSE(do_jobs_lack_disks(status, ""));
+}
+
 TEST_F(AJobForecast, NeedsTheOtherVotersBesideABadDisk) {
     status.peers[1].report.troubles = {{"disk_full", ""}};
     for (const char* voter : {"alpha", "bravo"})
