@@ -48,6 +48,7 @@
 #include "node/state/state_file.hpp"
 #include "node/workers/worker_daemon.hpp"
 #include "node/workers/worker_identity.hpp"
+#include "protocol/base/advice.hpp"
 #include "protocol/messages/messages.hpp"
 
 namespace {
@@ -93,6 +94,16 @@ Examples:
 // An empty value usually comes from a script with an unset variable.
 std::string refuse_empty(const std::string& text) { return text.empty() ? "must not be empty" : ""; }
 
+// The refusal does not name the end of the range, because a mesh that starts there has no terms left for its elections.
+std::string objection_to_token(const std::string& text) {
+    const CLI::Range accepted{std::uint64_t{0}, protocol::token_of({protocol::max_term.value - 1}, 0).value};
+    if (accepted(text).empty()) return "";
+    return "the tokens cannot go on above " + text +
+           ". Give the highest token that a resource has seen. Do not guess a huge number, because the mesh may then "
+           "run out of tokens: see " +
+           protocol::manual::lost_disks;
+}
+
 void add_options(CLI::App& app, Options& options) {
     app.add_option("--config,CONFIG", options.config,
                    "The file of the mesh, or that of its workers; only --dev needs none")
@@ -135,8 +146,7 @@ void add_options(CLI::App& app, Options& options) {
     app.add_option("--tokens-above", options.orders.tokens_above.value,
                    "Issue only tokens above this one, the highest that a resource has seen; give it to all nodes")
         ->envname("BELLWETHERD_TOKENS_ABOVE")
-        ->check(
-            CLI::Range(std::uint64_t{0}, protocol::token_of({protocol::max_term.value - 1}, 0).value).description(""))
+        ->check(objection_to_token)
         ->type_name("TOKEN");
     app.set_version_flag("--version", version_text(), "Print the versions of program, library, wire and state");
     app.footer(std::string{where_the_manual_is} + '\n' + example);

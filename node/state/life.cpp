@@ -4,10 +4,14 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <system_error>
 
 #include <spdlog/spdlog.h>
+
+#include "protocol/base/advice.hpp"
+#include "protocol/base/wording.hpp"
 
 namespace bellwether::node {
 
@@ -63,6 +67,20 @@ Membership settle_voters(const Durable& record, const Setup& setup, bool adopt) 
     return wanted;
 }
 
+// Each holder of a lock takes a term. A thousand in each second use up this many in thirty years.
+constexpr std::uint64_t ample_terms = 1'000'000'000'000;
+
+// The floor stays on the disk, so later starts without --tokens-above warn, too.
+void warn_of_few_terms(protocol::Term floor) {
+    const std::uint64_t left = protocol::max_term.value - std::min(floor, protocol::max_term).value;
+    if (left >= ample_terms) return;
+    spdlog::warn(
+        "the tokens are near the end of their range, as after too high a number in --tokens-above: each election can "
+        "get at most {}, and then never has one again. The way back loses the records of jobs and the pauses: stop the "
+        "work and all daemons, delete the state directory of each, and let the tokens begin again. See {}",
+        protocol::amount(left, "more leader"), protocol::manual::lost_disks);
+}
+
 }  // namespace
 
 Incarnation next_incarnation(Incarnation last) {
@@ -89,6 +107,7 @@ Durable begin_life(const std::optional<Durable>& stored, const Setup& setup, con
     }
     record.membership = voters;
     record.raise_terms(term_of(orders.tokens_above));
+    warn_of_few_terms(record.floor);
     return record;
 }
 

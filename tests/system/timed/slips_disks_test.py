@@ -3,6 +3,7 @@
 The harness fails each test in which two nodes lead or a token falls; the tests assert what must happen besides.
 """
 
+import re
 import shutil
 
 import harness
@@ -35,6 +36,39 @@ class _Disks(harness.TestCase):
         until(lambda: all(node.status()["quarantine_left_ms"] == 0 for node in nodes), "the quarantine is over")
         holds(lambda: not any(node.status()["votes"] or node.leads() for node in nodes), f"{names} stay out",
               3 * mesh.lease)
+
+
+class GuessedTokens(harness.TestCase):
+    HIGHEST = (2 ** 43 - 1) * 1000
+    WARNING = " warn the tokens are near the end of their range"
+
+    def test_the_highest_guess_that_the_manual_allows_leaves_room_for_elections(self):
+        digits, = re.findall(r"at most (\d+) digits", (harness.ROOT / "docs/recovery.md").read_text())
+        guess = int("9" * int(digits))
+        a, = mesh = self.mesh("a", lease=1, start=False)
+        mesh.start(mesh, "--tokens-above", guess)
+        for _ in range(3):
+            token = a.cli("run", "--election", "migrate", "--lock", "--", "printenv", "BELLWETHER_TOKEN").out
+            self.assertGreater(int(token), guess)
+        self.assertNotIn(self.WARNING, a.log())
+
+    def test_a_refusal_does_not_name_the_end_of_the_range(self):
+        a, = self.mesh("a", start=False)
+        for number in self.HIGHEST + 1, 10 ** 30:
+            said = a.refused_start("--tokens-above", number)
+            self.assertEqual(re.findall(r"\d+", said), [str(number)])
+            self.assertIn("the highest token that a resource has seen", said)
+
+    def test_each_start_near_the_end_of_the_range_warns_until_the_state_is_deleted(self):
+        a, = mesh = self.mesh("a", lease=1, start=False)
+        for flags in ["--tokens-above", self.HIGHEST], []:
+            a.start(*flags)
+            a.daemon.until_says(self.WARNING)
+            a.kill()
+        a.wipe()
+        a.start()
+        self.assertLess(mesh.leader().token, 10_000)
+        self.assertNotIn(self.WARNING, a.daemon.output())
 
 
 class EmptyDisks(_Disks):
