@@ -55,6 +55,23 @@ class DeadEnds(harness.SteadyCase):
         self.assertIn("BELLWETHER_RUN_DIR", a.cli("status", "--node", "b", status=4).err)
         self.assertNotIn("BELLWETHER_RUN_DIR", a.cli("status", "--run-dir", self.folder(), status=4).err)
 
+    def test_an_order_for_another_node_says_how_to_reach_it(self):
+        a, b, c = mesh = self.mesh()
+        mesh.until_leads(a)
+        self.assertIn("run this on the host of x", c.cli("stepdown", "--node", "x", status=4).err)
+        said = c.cli("stepdown", "--node", "a", status=4).err
+        c.cli("stepdown", "--node", "a", "--for", "1h", *said.strip().split("to ask a, add ")[1].split(" ", 1))
+        mesh.until_leads(b)
+
+    def test_the_status_of_a_file_without_a_daemon_says_where_it_has_looked(self):
+        a, *_ = mesh = self.mesh()
+        empty = self.folder()
+        self.assertIn(f"at or below {empty};", a.cli("status", "--config", a.file, "--run-dir", empty, status=4).err)
+        self.assertEqual(a.cli("status", "--config", a.file).err, "")
+        mesh.kill()
+        self.assertIn(f"at or below {a.run_dir}, which BELLWETHER_RUN_DIR names",
+                      a.cli("status", "--config", a.file, status=4).err)
+
     def test_help_and_version_are_the_same_as_their_flags(self):
         for words, flags in ("help", "--help"), ("version", "--version"), ("help member add", "member add --help"):
             self.assertEqual(*(harness.run("bellwether", *each.split()).out for each in (words, flags)))

@@ -5,6 +5,7 @@
 #include <utility>
 #include <variant>
 
+#include "client/control.hpp"
 #include "client/locate.hpp"
 #include "node/config/join_variable.hpp"
 #include "protocol/workers/names.hpp"
@@ -106,6 +107,17 @@ std::string origin_of(const std::string& run_dir) {
     return variable != nullptr && !run_dir.empty() && run_dir == variable ? ", which BELLWETHER_RUN_DIR names" : "";
 }
 
+// The run directory may be that of another node on this host, beside which the wanted one has its own.
+std::string way_to_node(const DaemonOptions& options) {
+    if (options.run_dir.empty() || options.node.empty()) return "";
+    for (const std::filesystem::path& other : client::nodes_below(options.run_dir)) {
+        const std::filesystem::path beside = other.parent_path() / options.node;
+        if (client::why_not_reachable(beside)) continue;
+        return "; to ask " + options.node + ", add --run-dir " + beside.string();
+    }
+    return "; run this on the host of " + options.node + ", or name its directory with --run-dir if it runs here";
+}
+
 std::filesystem::path locate(const DaemonOptions& options, bool any) {
     client::Wanted wanted{.run_dir = {}, .cluster = {}, .node = {}, .any = any};
     if (!options.run_dir.empty()) wanted.run_dir = options.run_dir;
@@ -122,7 +134,7 @@ std::filesystem::path locate(const DaemonOptions& options, bool any) {
         if (missing->why == Why::ambiguous) throw Failure{exit_bad_call, missing->text};
         // With a wrong name, a worker may run all the same: `docker exec` gets the variable, too.
         const bool lacks_worker = node::has_join_variable() && !wanted.node && !wanted.cluster;
-        const std::string text = missing->text + origin_of(options.run_dir);
+        const std::string text = missing->text + origin_of(options.run_dir) + way_to_node(options);
         throw Failure{exit_no_daemon, lacks_worker ? text + "; " + node::join_needs_with_worker : text};
     }
     return std::get<std::filesystem::path>(std::move(located));
@@ -133,5 +145,14 @@ std::filesystem::path locate(const DaemonOptions& options, bool any) {
 std::filesystem::path locate_daemon(const DaemonOptions& options) { return locate(options, false); }
 
 std::filesystem::path locate_any_daemon(const DaemonOptions& options) { return locate(options, true); }
+
+std::string places_searched(const DaemonOptions& options) {
+    if (!options.run_dir.empty()) return options.run_dir + origin_of(options.run_dir);
+    std::string places;
+    for (const std::filesystem::path& base : client::default_run_bases()) {
+        places += (places.empty() ? "" : ", ") + base.string();
+    }
+    return places;
+}
 
 }  // namespace bellwether::cli

@@ -48,6 +48,9 @@ CLI::Option* add_election_argument(CLI::App& app, protocol::ElectionName& electi
 // The same for what all nodes of a mesh know: if several fit, the first that runs.
 [[nodiscard]] std::filesystem::path locate_any_daemon(const DaemonOptions& options);
 
+// Where these functions look, worded to follow "at or below".
+[[nodiscard]] std::string places_searched(const DaemonOptions& options);
+
 // Prints the errors of the file, if there are any, and throws Failure.
 [[nodiscard]] node::Config load_config(const std::string& file);
 // Throws Failure for the file of the workers.

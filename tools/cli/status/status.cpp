@@ -95,6 +95,17 @@ void explain_no_access(const std::vector<Account>& accounts) {
     }
 }
 
+// The table says only "not here" of each node.
+void explain_no_daemon(const std::vector<Account>& accounts, const DaemonOptions& options) {
+    const auto is_missing = [](const Account& account) {
+        const auto* none = std::get_if<client::NoReply>(&account.answer);
+        return none != nullptr && none->why == client::NoReply::Why::no_daemon;
+    };
+    if (!std::ranges::all_of(accounts, is_missing)) return;
+    say("no daemon of this mesh runs at or below " + places_searched(options) +
+        "; if one runs elsewhere on this host, name its directory with --run-dir");
+}
+
 std::string who_has_answered(const std::vector<Account>& accounts) {
     std::vector<std::string> names;
     for (const protocol::Status* status : statuses_of(accounts)) names.push_back(status->name);
@@ -132,6 +143,7 @@ int show(const std::vector<Account>& accounts, const StatusOptions& options) {
         print_as_json(accounts);
     } else {
         (void)print_shown(report(accounts, options));
+        explain_no_daemon(accounts, options.daemon);
     }
     const protocol::Status* best = best_status(accounts);
     if (best == nullptr || best->set_named(options.election) == nullptr) {
