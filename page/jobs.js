@@ -19,6 +19,25 @@ function jobsOf({ status, findings }) {
   });
 }
 
+const clockTolerance = 300;  // Seconds.
+
+// As `bellwether forecast` judges it: a job starts only if a majority of the voters can write its record, and their
+// clocks agree. Returns what follows "The mesh", or null if the jobs can spare any one voter.
+function riskOfJobs(status) {
+  if (status.jobs.length === 0) return null;
+  const isUp = ({ heard_ago_ms: ago, silent, leaving }) => ago !== null && ago < status.lease_ms && !silent && !leaving;
+  const canWrite = ({ troubles = [] }) => !troubles.some(({ code }) => code === 'disk_full' || code === 'disk_fails');
+  const writers = [{ ...status, name: status.node }, ...status.peers.filter(isUp)]
+    .filter((host) => host.voter && (host.votes || !host.new_state) && canWrite(host))
+    .map(({ name, unix_s: time }) => ({ name, time: time || status.unix_s }));  // An old daemon tells no time.
+  const hasMajority = (voters) => voters.some((witness) =>
+    voters.filter(({ time }) => Math.abs(time - witness.time) <= clockTolerance).length >= status.quorum);
+  if (!hasMajority(writers)) return 'may start no scheduled job now';
+  const needed = writers.filter((voter) => !hasMajority(writers.filter((other) => other !== voter)));
+  if (needed.length === 0) return null;
+  return `may need ${joined(needed.map(({ name }) => name).sort())} to start its scheduled jobs`;
+}
+
 // Of many jobs, those with a fault come first.
 function jobTable(all) {
   const isWell = ({ isBad, findings }) => !isBad && findings.every(({ severity }) => severity === 'info');

@@ -40,7 +40,7 @@ function drawingOf(mesh) {
   const noun = status.workers ? 'voter' : 'host';
   const forecast = isCut ? `needs ${status.quorum} of its ${status.voters} voters` :
     failures === 0 ? 'has a failure tolerance of 0, so one more failure can stop its work' :
-      `survives the failure of any ${failures === 1 ? noun : amount(failures, noun)}`;
+      riskOfJobs(status) ?? `survives the failure of any ${failures === 1 ? noun : amount(failures, noun)}`;
   const paused = [...new Set(status.pauses.map(({ name }) => name))];
   const leaders = leadersOf(singles, sets, labelsOf(without, shards, quoted), elections.length, paused);
   const worst = mesh.findings.find(({ severity, code }) => severity !== 'info' || code === 'host_silent');

@@ -1,13 +1,15 @@
 // Puts the page together, and again when something has changed or the reader chooses.
 
 const chosen = { election: undefined, range: undefined, change: undefined };  // By the reader.
-const ranges = [['minute', minute], ['10 minutes', 10 * minute], ['hour', hour], ['day', day], ['week', 7 * day],
-  ['30 days', 30 * day]];
+const ranges = [['minute', minute], ['2 minutes', 2 * minute], ['5 minutes', 5 * minute], ['10 minutes', 10 * minute],
+  ['hour', hour], ['day', day], ['week', 7 * day], ['30 days', 30 * day]];
 
-// Shows the last few changes, if the reader does not choose.
+// Shows the last few changes, if the reader does not choose. A change that is more than twice as old as the next one
+// is left out, because it would squeeze the newer ones together.
 function rangeOf(drawing, election) {
-  const first = election.changes.slice(-5)[0];
-  const needed = first ? (drawing.until - first.at) * 1.1 : hour;
+  const ages = election.changes.slice(-5).map(({ at }) => Math.max(drawing.until - at, minute / 2));
+  const oldest = ages.findLast((age, index) => index === 0 || ages[index - 1] > 2 * age);
+  const needed = oldest ? oldest * 1.1 : hour;
   return (ranges.find(([, range]) => range >= needed) ?? ranges.at(-1))[1];
 }
 
