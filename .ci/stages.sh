@@ -7,7 +7,7 @@ STAGE        MINUTES  RUN IT AFTER A CHANGE TO                   IT CHECKS
 gate              32  anything                                   all that is quick, and that a stall cannot fail
 system            50  a program, a script or packaging/static/   real daemons with short timers, the drill, floods
 integration       48  a client, the page, the wire or a recipe   other software, all releases, these checks
-tables            50  run, a client or the daemon's sessions     each way to lead or lock with each end, wait and signal
+tables            55  run, a client or the daemon's sessions     each way to lead or lock with each end, wait and signal
 programs          35  run, shards or workers                     crowds, long campaigns, well-known programs
 search            30  protocol/ or a parser                      all seeds, years of cron, planted bugs, fuzzers
 sanitizers        40  threads, lifetimes or a parser             unit tests under ASan and UBSan; with threads, TSan

@@ -12,10 +12,11 @@ HERE = Path(__file__).resolve().parent
 
 class Programs:
     sources, java_class = HERE, "Program"
+    uses_run = True  # Only `run` needs a build of the release. Its packages come from git.
 
     def __init__(self, folder, release=None):
         harness.need("git", "go", "node", "javac")
-        self._run = (harness.release(release) if release else harness.BIN) / "bellwether"
+        self._run = (harness.release(release) if release and self.uses_run else harness.BIN) / "bellwether"
         root = harness.plain(ROOT)
         shell(f"git -C {root} archive {release} client | tar -x" if release else f"ln -s {root}/client .", folder)
         shell(f"""cp {harness.plain(self.sources)}/program.* .

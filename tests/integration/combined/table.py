@@ -1,0 +1,72 @@
+"""The shapes, the ends, the cells, and the limits that the manual states. __init__.py describes the shapes."""
+
+import os
+import re
+from typing import NamedTuple
+
+from integration.waiting.ways import PACKAGES
+
+SHAPES = ("service", "shard", "job", "late", "nested", "loop", "siblings")
+ENDS = ("drain", "pause", "sigterm", "restart")
+
+
+class Cell(NamedTuple):
+    way: str
+    shape: str
+    end: str
+
+    @property
+    def name(self):
+        """That of its outer election."""
+        return "_".join(self)
+
+    @property
+    def is_service(self):
+        """A shard counts as a service."""
+        return self.shape not in ("job", "nested", "loop")
+
+
+PROGRAMS = [*((way, shape) for shape in SHAPES for way in PACKAGES),
+            ("asyncio", "cancels"), ("Node", "all_returns"), ("Node", "all_throws"), ("Node", "all_waits")]
+CELLS = [*(Cell(way, shape, end) for end in ENDS for way, shape in PROGRAMS),
+         Cell("Node", "bare_returns", "drain"), Cell("Node", "bare_throws", "drain")]
+
+
+class Sentence(NamedTuple):
+    """A sentence of the manual that excuses some faults of judge.py, in the cells that match a regular expression."""
+
+    cells: str
+    faults: str  # They must show, so that the sentence goes when its cause goes.
+    page: str
+    text: str
+    sometimes: str = ""  # These faults depend on a race.
+
+    def covers(self, cell):
+        return re.fullmatch(self.cells, cell.name)
+
+
+LIMITS = [
+    Sentence("Java_(service|shard|job|nested|siblings)_restart", "cut", "docs/locks.md",
+             "In Java, the stop of a daemon interrupts an inner lock despite the grace around it."),
+    Sentence("Java_job_restart", "jobs log", "docs/locks.md",
+             "In Java, the stop of a daemon interrupts an inner lock despite the grace around it."),
+    Sentence("(Python|asyncio|Go|Node)_job_restart", "jobs log", "docs/packages.md",
+             "The call fails as interrupted if the host loses the lead during the job"),
+    Sentence("(Go|Node)_job_sigterm", "jobs log", "docs/packages.md",
+             "In Go and Node.js, a job is also interrupted by its own context or signal."),
+    Sentence("asyncio_cancels_(drain|pause|restart)", "gap", "docs/packages.md",
+             "A cancelled task costs a lease, too."),
+    # The step uses up a part of that lease, so the gap may be short enough.
+    Sentence("Node_bare_.*", "log", "docs/locks.md",
+             "If you do not catch the error, the next leader waits for a lease, in Node.js also at a drain.",
+             sometimes="gap"),
+]
+
+# The upgrade steps in docs/older-versions.md that allow a cell to be worse than with the packages of the last release.
+UPGRADE_STEPS = []
+
+
+def chosen_cells():
+    cells = [cell for cell in CELLS if re.search(os.environ.get("BELLWETHER_CELLS", ""), cell.name)]
+    assert cells, "BELLWETHER_CELLS matches no cell"
+    return cells
