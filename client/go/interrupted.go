@@ -14,15 +14,19 @@ import (
 // timeout, which both say that the work has not begun.
 type interruptedError struct {
 	text   string
-	ofWork error // It may be nil.
-	isLoss bool  // The leadership has ended while the context of the call lasted.
+	ofWork error  // It may be nil.
+	reason string // Why the leadership has ended, if it did not outlast the work.
+	isLoss bool   // The context of the call had not ended.
 }
 
-func interrupted(ctx context.Context, text string, ofWork error) error {
+func interrupted(ctx context.Context, text, reason string, ofWork error) error {
+	if reason != "" {
+		text += ": " + reason
+	}
 	if ofWork != nil {
 		text += ": " + ofWork.Error()
 	}
-	return &interruptedError{text, ofWork, endOf(ctx) == nil}
+	return &interruptedError{text, ofWork, reason, endOf(ctx) == nil}
 }
 
 func (e *interruptedError) Error() string { return e.text }
@@ -62,5 +66,5 @@ func cutShort(ctx context.Context, end, result error) error {
 	if result == nil {
 		result = end
 	}
-	return interrupted(ctx, "the context ended while the work ran", result)
+	return interrupted(ctx, "the context ended while the work ran", "", result)
 }

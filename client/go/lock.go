@@ -6,7 +6,7 @@ import (
 	"net/url"
 )
 
-const lockWasLost = "the lock was lost while the work ran: "
+const lockWasLost = "the lock was lost while the work ran"
 
 // Lock waits for the lock of this name, and calls work once, in this goroutine. No other call holds the lock meanwhile,
 // on any host. The lock is not re-entrant, and takes no Priority. Timeout limits only the wait, and a free lock gets at
@@ -91,9 +91,9 @@ func (e Election) holdLock(ctx context.Context, s *session, grant event, work Wo
 	isAccepted := s.giveBack(ctx, reason, err)
 	switch {
 	case reason != "":
-		result = interrupted(ctx, lockWasLost+reason, err)
+		result = interrupted(ctx, lockWasLost, reason, err)
 	case result == nil && !isAccepted:
-		result = interrupted(ctx, lockWasLost+"the daemon has not accepted its release", nil)
+		result = interrupted(ctx, lockWasLost, "the daemon has not accepted its release", nil)
 	}
 	return hasRun, result
 }

@@ -7,7 +7,22 @@ import (
 	"errors"
 	"net/url"
 	"reflect"
+	"time"
 )
+
+const longestSkew = time.Second // The same news of a busy daemon may reach one session so much later than another.
+
+// awaitShutdown follows the return of the work. A daemon that stops revokes all sessions, but an inner Lock or Once may
+// hear of that first. Its error would then count as a failure of work that still leads.
+func (l *Leadership) awaitShutdown(ofWork error) {
+	var inner *interruptedError
+	if errors.As(ofWork, &inner) && inner.reason == "shutdown" {
+		select {
+		case <-l.ctx.Done():
+		case <-time.After(longestSkew):
+		}
+	}
+}
 
 // obeys reports whether work has only passed on its cancellation, perhaps through an inner Lock or Once. reason is why
 // the leadership of that work has ended, and is empty if only the program has ended ctx.

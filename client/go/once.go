@@ -77,7 +77,7 @@ func (e Election) call(
 	}
 	switch {
 	case reason != "":
-		err = interrupted(ctx, fmt.Sprintf("%v: %s", ErrInterrupted, reason), err)
+		err = interrupted(ctx, ErrInterrupted.Error(), reason, err)
 	case end != nil && !ran:
 		err = end
 	case end != nil:

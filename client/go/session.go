@@ -258,6 +258,7 @@ func (s *session) hold(ctx context.Context, e Election, grant event, work Work) 
 	}()
 	err = work(lead.ctx, lead)
 	hasReturned = true
+	lead.awaitShutdown(err)
 	return lead.Reason(), err
 }
 

@@ -267,6 +267,7 @@ func (s *share) run(at *seat, t *term) {
 		s.send(func() { s.finish(at, t, outcome) })
 	}()
 	err := s.work(t.lead.ctx, t.lead)
+	t.lead.awaitShutdown(err)
 	if t.lead.ctx.Err() == nil {
 		if outcome = (url.Values{"status": {"0"}}); err != nil {
 			outcome.Set("status", "1")

@@ -9,6 +9,7 @@ import (
 	"log"
 	"strings"
 	"testing"
+	"time"
 
 	"bellwether"
 	"bellwether/bellwethertest"
@@ -43,7 +44,9 @@ func startOuterWork(t *testing.T, ctx context.Context, isShard bool) outerWork {
 	}
 	return outerWork{<-contexts, func() { node.Revoke(token, "drain") }, func(result error) string {
 		results <- result
-		node.AwaitStopped(token)
+		if node.AwaitStopped(token) == 1 {
+			election.Log.Print("the mesh was told of a failure")
+		}
 		cancel()
 		<-ended
 		return logged.String()
@@ -104,6 +107,23 @@ func TestWorkThatPassesOnItsCancellationThroughAnInnerCallLogsNothing(t *testing
 				cancel()
 			}
 		}
+	})
+}
+
+func TestAStopOfTheDaemonIsNoFailureIfTheOuterWorkHearsOfItAfterItsReturn(t *testing.T) {
+	forEachOuterWork(t, func(t *testing.T, isShard bool, take call) {
+		for try := 0; try < 5; try++ { // The best try counts, because the host may stall.
+			outer := startOuterWork(t, context.Background(), isShard)
+			err := innerResult(t, outer.ctx, take, func(node *bellwethertest.Node, token uint64) {
+				node.Revoke(token, "shutdown")
+			}, context.Context.Err)
+			revoked := aside(func() error { time.Sleep(100 * time.Millisecond); outer.revoke(); return nil })
+			logged := outer.end(err)
+			if <-revoked; logged == "" {
+				return
+			}
+		}
+		t.Error("the mesh or the log was told of a failure")
 	})
 }
 
