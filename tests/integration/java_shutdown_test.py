@@ -12,6 +12,7 @@ from integration.clients.packages import DRIVERS
 from integration.java_test import compiled
 
 HOUR = 3_600_000  # Milliseconds.
+WARNING = "bellwether: stock: new calls of this lock keep the JVM alive"  # As on standard error.
 
 
 class _Server(harness.SteadyCase):
@@ -129,6 +130,44 @@ class Sigterm(_Server):
         self.assertGreater(time.monotonic() - start, 25)
         self.assert_said(server, begins=1, told=1, interrupted=1, cancelled=3)
         self.assertIn("the lock is still in use 25 s after the signal", server.output())
+        self.assertNotIn(WARNING, server.output())
+
+
+class Loops(_Server):
+    """A loop around a lock, and the two remedies of the README."""
+
+    def looping(self, **properties):
+        a, = self.mesh("a")
+        return self.holding(a, **{"threads": 1, "tasks": 1, "rounds": 10**9, "step": 500} | properties)
+
+    def test_a_loop_that_keeps_the_jvm_alive_gets_one_warning_after_5_s(self):
+        server = self.looping(step=100)
+        start = time.monotonic()
+        server.terminate()
+        until(lambda: WARNING in server.output() or server.poll() is not None, "it warns")
+        self.assertGreater(time.monotonic() - start, 5)
+        rounds = server.output().count("booked")
+        until(lambda: server.output().count("booked") > rounds + 5, "the loop goes on")
+        self.assertEqual(server.output().count(WARNING), 1, server.output())
+        server.kill()
+
+    def test_the_programs_hook_stops_the_loop_after_its_step(self):
+        server = self.looping(obeys=1, patience=HOUR)
+        self.assertEqual(server.stop(), 143)
+        self.assert_said(server, begins=1, ends=1, told=0, booked=1)
+        self.assertNotIn(WARNING, server.output())
+
+    def test_a_grace_of_the_outermost_lock_ends_the_loop_after_its_step(self):
+        server = self.looping(grace=60_000, inner=1, pause=50)
+        self.assertEqual(server.stop(), 143)
+        self.assert_said(server, begins=1, ends=1, told=0)
+        self.assertNotIn(WARNING, server.output())
+
+    def test_a_job_that_takes_a_lock_for_each_step_gets_no_warning(self):
+        server = self.looping(job=2, rounds=14)
+        self.assertEqual(server.stop(), 143)
+        self.assert_said(server, booked=14)
+        self.assertNotIn(WARNING, server.output())
 
 
 class OtherEnds(_Server):

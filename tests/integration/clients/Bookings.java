@@ -5,9 +5,13 @@
 //   patience         for how many milliseconds the server's own hook waits for the pool
 //   failures         how many works throw
 //   pause            the milliseconds that a task spends outside the lock, after its work
+//   rounds           each task is a loop that takes the lock so many times
+//   obeys            1: that hook also stops these loops
+//   inner            1: each work ends with an inner lock, which has no grace
 //   tries            1: each task is an endless loop of try-locks
 //   late             1: that hook then takes the lock itself
 //   job              1: the tasks are scheduled jobs that ask for the lock only after the shutdown has begun
+//                    2: the tasks are scheduled jobs that run their loop at once
 import bellwether.BellwetherException;
 import bellwether.Election;
 import java.io.IOException;
@@ -27,8 +31,8 @@ public class Bookings {
         ExecutorService pool = Executors.newFixedThreadPool(Integer.getInteger("threads", 1));
         Runtime.getRuntime().addShutdownHook(new Thread(() -> finish(pool)));
         for (int task = 0; task < number("tasks"); task++) {
-            Runnable booking = number("tries") == 1 ? Bookings::poll : Bookings::book;
-            pool.execute(number("job") == 1 ? Bookings::report : booking);
+            Runnable booking = number("tries") == 1 ? Bookings::poll : Bookings::loop;
+            pool.execute(number("job") > 0 ? Bookings::report : booking);
         }
         say("serves");
         if (System.in.read() >= 0) System.exit(3);
@@ -48,10 +52,19 @@ public class Bookings {
     private static void report() {
         Election.named("report").once(Duration.ofDays(1), job -> {
             say("reports");
-            SHUTDOWN.await();
-            Thread.sleep(500); // The hooks of the library have begun by then.
-            book();
+            if (number("job") == 1) {
+                SHUTDOWN.await();
+                Thread.sleep(500); // The hooks of the library have begun by then.
+            }
+            loop();
         });
+    }
+
+    private static void loop() {
+        for (int round = 0; round < Integer.getInteger("rounds", 1); round++) {
+            if (number("obeys") == 1 && SHUTDOWN.getCount() == 0) return;
+            book();
+        }
     }
 
     private static void poll() {
@@ -79,6 +92,7 @@ public class Bookings {
             say("told");
             throw e;
         }
+        if (number("inner") == 1) Election.named("ledger").lock(lock -> null);
         say("ends");
         if (FAILURES.getAndDecrement() > 0) throw new IOException("the stock is empty");
         return null;

@@ -41,7 +41,8 @@ public final class BellwetherException extends RuntimeException {
 
     /**
      * Says what stood in the way when a wait gave up with the code {@code timeout}. {@code held} does not say that the
-     * holder will finish its work.
+     * holder will finish its work. That word lasts for up to a second after the lock is free, so that it also covers
+     * the moment between two holders.
      *
      * @return the daemon's word at that moment, such as {@code held}, {@code paused}, {@code no_majority} or
      *     {@code drained}; {@code limit}; or {@code no_daemon}. It is empty if no cause is known, and with other codes

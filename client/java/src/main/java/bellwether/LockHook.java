@@ -14,11 +14,13 @@ final class LockHook {
     private static final long LONGEST_WAIT = Grace.OF_JOB.nanos();
     private static final long LOOK_EVERY = 50; // Milliseconds.
     private static final long NEXT_CALL = 200_000_000; // Nanoseconds in which a thread comes to its next task.
+    private static final long WARN_AFTER = 5_000_000_000L; // Docker kills after 10 s, before this hook gives up.
 
     private static final Map<Lock<?>, Call> CALLS = new HashMap<>();
     private static final Map<String, Long> FREE_AT = new HashMap<>(); // Of the locks that this process has just held.
     private static Thread hook; // The JVM has it only while there are calls, so that the library can be unloaded.
     private static long releasedAt = System.nanoTime() - LockWait.LEAST_WAIT; // When a holder's call has last ended.
+    private static Lock<?> lateCall; // The last one that has begun after the signal, and not inside other work.
     private static boolean isTimeUp;
 
     private LockHook() { }
@@ -34,6 +36,13 @@ final class LockHook {
         }
         CALLS.put(lock, call);
         if (Exit.hasBegun() && !mayGoOn(lock)) lock.leave();
+        if (mayGoOn(lock) && !isInsideWork()) lateCall = lock;
+    }
+
+    // The work around such a lock has an end of its own, so the lock needs no remedy.
+    private static boolean isInsideWork() {
+        return StackWalker.getInstance()
+                .walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(Term.class.getName())));
     }
 
     /** May be called again for the same lock. */
@@ -68,9 +77,21 @@ final class LockHook {
 
     // Returns false if the time is up first.
     private static boolean awaitLastRelease() throws InterruptedException {
+        boolean hasWarned = false;
         for (long start = System.nanoTime(); isAnyLockInUse(start); Thread.sleep(LOOK_EVERY)) {
-            if (System.nanoTime() - start >= LONGEST_WAIT) return false;
+            long waited = System.nanoTime() - start;
+            if (waited >= LONGEST_WAIT) return false;
+            if (!hasWarned && waited >= WARN_AFTER) hasWarned = warnOfLateCall();
         }
+        return true;
+    }
+
+    // Returns whether there was such a call.
+    private static synchronized boolean warnOfLateCall() {
+        if (lateCall == null) return false;
+        lateCall.log(Level.WARNING, "new calls of this lock keep the JVM alive, for up to " + Options.text(LONGEST_WAIT)
+                + " after the signal to end. If a loop makes them, stop the loop in your own shutdown hook, or give a"
+                + " grace to the outermost lock, but never to a lock inside other work", null);
         return true;
     }
 
