@@ -108,7 +108,8 @@ export class BellwetherError extends Error {
   /**
    * Only with the code 'timeout': the cause that stood when the wait gave up. It is a reason of `pending` in
    * docs/sessions.md, such as 'held', 'paused', 'no_majority' or 'drained', or else 'limit' or 'no_daemon'. It is '' if
-   * no cause is known, and later releases may add words. 'held' does not say that the holder gets its work done.
+   * no cause is known, and later releases may add words. 'held' does not say that the holder gets its work done. That
+   * word lasts for up to a second after the lock is free, so that it also covers the moment between two holders.
    */
   readonly reason?: string;
 }
