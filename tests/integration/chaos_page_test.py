@@ -5,7 +5,7 @@ import signal
 from pathlib import Path
 
 import harness
-from harness import BIN, ROOT
+from harness import BIN, ROOT, manual
 from harness.places import environment
 from harness.process import living_processes
 from integration.browser import Browser
@@ -71,6 +71,43 @@ class Page(_Page):
         report = self.report_of(NETWORK.removeprefix("sudo "))
         self.assert_another_node_takes_over(report, "cut", "chaos-job")
         self.assertRegex(report, r"the job ran .* kills: [1-9]")
+
+
+class OwnFaults(_Page):
+    BY_HAND, = manual.blocks("docs/chaos.md", "", "Kill one node by hand")
+    SCRIPT, = manual.blocks("docs/chaos.md", "bash", "A script of your own")
+    MESH = "tools/mesh.sh {} configs/three-nodes.toml"
+
+    def setUp(self):
+        super().setUp()
+        self.env["BELLWETHER_RUN_DIR"] = str(self.meshes / "three/run/three/charlie")
+        self.addCleanup(self.shell, self.MESH.format("down"))
+
+    def shell(self, script, status=0):
+        return harness.run("bash", "-c", script, cwd=self.home, env=self.env, timeout=240, status=status).out
+
+    def until_leads(self, node):
+        harness.until(lambda: self.shell("bellwether leader", status=None) == f"{node}\n", f"{node} leads")
+
+    def test_a_node_is_killed_by_hand_and_comes_back(self):
+        kill, start = self.BY_HAND.splitlines()
+        self.shell(self.MESH.format("up"))
+        self.until_leads("alpha")
+        self.shell(kill)
+        self.until_leads("bravo")
+        self.shell(start)
+        self.until_leads("alpha")
+
+    def test_the_observer_times_the_failovers_of_the_script(self):
+        report = self.shell(self.SCRIPT)
+        self.assertIn(SAFE, report)
+        self.assertRegex(report, r"(?s)leads .*after the kill.*The leader was killed.*The next one led after")
+        self.shell(self.MESH.format("status"))  # All nodes run again.
+
+    def test_the_script_fails_if_its_faults_break_a_rule(self):
+        """In the last round all nodes lose their disks, so the tokens begin anew."""
+        fault = f'sleep 2; if ((round == 3)); then {self.MESH.format("kill")}; rm -r "$mesh"/state/*; fi'
+        self.assertIn("TOKEN WENT BACK", self.shell(self.SCRIPT.replace("sleep 2", fault), status=1))
 
 
 class Workers(_Page):
