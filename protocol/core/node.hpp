@@ -50,6 +50,7 @@ struct NodeState {
     Rehearsal self_test_;
     Term forgotten_term_{};  // The highest one. It is on disk: in its record, until the floor has it.
     bool has_tables_without_room_ = false;  // Saves each step a look at all tables.
+    Time step_awaited_since_{};  // When the voters' last step was taken, or their change began. Only for the status.
 };
 
 class Node : NodeState {
@@ -105,14 +106,17 @@ private:
     void begin_with_voters_of_file();
     void compare_voters();
     void change_voters();
+    [[nodiscard]] std::optional<std::vector<NodeId>> voters_after_step(bool must_be_backed) const;
     void take_step();
     void say_list_again(std::uint64_t generation, std::uint8_t phase);
     [[nodiscard]] bool leads_still(NodeId node) const;
-    [[nodiscard]] std::string what_changes_voters() const;
     [[nodiscard]] bool is_list_settled();
     [[nodiscard]] bool majority_has_records() const;
-    [[nodiscard]] bool supports_the_same(const Heartbeat& heartbeat) const;
     [[nodiscard]] Term highest_known_term() const;
+
+    // node_voters_status.cpp
+    [[nodiscard]] std::string what_changes_voters() const;
+    [[nodiscard]] std::string what_next_step_awaits() const;
 
     // node_sleep.cpp
     [[nodiscard]] Election* find(const ElectionName& name);  // Wakes it.

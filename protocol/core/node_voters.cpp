@@ -3,10 +3,10 @@
 #include <algorithm>
 #include <utility>
 
+#include "protocol/core/backing.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/host/identity.hpp"
 #include "protocol/peers/voter_steps.hpp"
-#include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
 
@@ -26,17 +26,6 @@ bool knows_as_leader(const Heartbeat& heartbeat, NodeId node) {
 
 bool has(const std::vector<NodeId>& nodes, NodeId node) {
     return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
-
-// 21.7. This node may miss the worker that leads, and know of it only from other voters.
-bool backs_worker(const Host& host, NodeId voter, const Election& election) {
-    const Instance worker{worker_id, election.known_leader().life};
-    if (worker.incarnation == Incarnation{}) return true;
-    const Life* life = host.reception == nullptr ? nullptr : host.reception->find(worker.incarnation);
-    if (life != nullptr && !life->reaches(voter)) return false;
-    if (voter == host.self.node) return election.supported() == worker;
-    const ElectionView* view = find_view(host.liveness.find(voter)->last, election.name());
-    return view != nullptr && view->supports == worker;
 }
 
 }  // namespace
@@ -115,6 +104,7 @@ void Node::go_by_coming_list() {
     host_.go_by(*coming_list_);
     coming_list_.reset();
     settled_from_ = never;
+    step_awaited_since_ = host_.now;
     gauge_.excuse();
     host_.decide({.rule = Rule::voters_changed, .have = host_.listed_voters().size()});
     host_.actions.emplace_back(VotersChanged{host_.listed_voters()});
@@ -182,6 +172,7 @@ void Node::change_voters() {
     if (before != std::pair{host_.may_change_voters, host_.is_to_go}) {
         wake_all();
     }
+    if (!before.first) step_awaited_since_ = host_.now;
     const auto place = elections_.find(voters_election());
     if (place == elections_.end()) {
         if (!host_.is_list_unfinished()) return;
@@ -215,29 +206,22 @@ void Node::change_voters() {
     election->give_up();  // It is done, or the files say something else now, or it goes on in another term.
 }
 
-void Node::take_step() {
-    const auto is_voter_here = [&](NodeId node) {
-        const Peer* peer = host_.liveness.find(node);
-        if (host_.is_silent(node)) return false;
-        return peer != nullptr && host_.is_linked(node) && peer->last.votes && peer->last.membership == host_.mark;
-    };
-    const auto may_go = [&](NodeId node) { return node != host_.self.node && !leads_still(node); };
-    // Each leadership has a majority of the next list behind it, too.
-    const auto stands_behind_leaders = [&](NodeId node) {
-        const bool backs_nodes =
-            node == host_.self.node || (is_voter_here(node) && supports_the_same(host_.liveness.find(node)->last));
-        return backs_nodes && std::ranges::all_of(elections_, [&](const auto& entry) {
-                   return backs_worker(host_, node, entry.second);
-               });
-    };
+// The voters after the next step; nothing if no voter can be added or removed yet. With `must_be_backed`, a majority of
+// them must also stand behind each present leader (14.13).
+std::optional<std::vector<NodeId>> Node::voters_after_step(bool must_be_backed) const {
+    const auto stands_behind_leaders = [&](NodeId node) { return lack_of_backing(host_, node, elections_).empty(); };
     const auto is_backed = [&](const std::vector<NodeId>& list) {
-        return Quorum{single_list(list)}.reached(stands_behind_leaders);
+        return !must_be_backed || Quorum{single_list(list)}.reached(stands_behind_leaders);
     };
-    const auto voters = next_voters({.present = host_.listed_voters(),
-                                     .wanted = host_.wanted_voters,
-                                     .may_join = is_voter_here,
-                                     .may_go = may_go,
-                                     .is_backed = is_backed});
+    return next_voters({.present = host_.listed_voters(),
+                        .wanted = host_.wanted_voters,
+                        .may_join = [&](NodeId node) { return votes_by_same_list(host_, node); },
+                        .may_go = [&](NodeId node) { return node != host_.self.node && !leads_still(node); },
+                        .is_backed = is_backed});
+}
+
+void Node::take_step() {
+    const auto voters = voters_after_step(/*must_be_backed=*/true);
     if (!voters) {
         return;
     }
@@ -289,20 +273,6 @@ bool Node::majority_has_records() const {
     });
 }
 
-// In each election in which this node is bound to one. And that leader hears the sender: its file may not have it yet.
-bool Node::supports_the_same(const Heartbeat& heartbeat) const {
-    const auto is_heard_by = [&](Instance leader) {
-        if (host_.means_workers(leader.node)) return reception_->find(leader.incarnation)->reaches(heartbeat.sender);
-        return leader.node == host_.self.node || leader.node == heartbeat.sender ||
-               ack_for({heartbeat.sender, heartbeat.incarnation}, host_.peer_of(leader)->last) != nullptr;
-    };
-    return std::all_of(elections_.begin(), elections_.end(), [&](const auto& entry) {
-        const Instance leader = entry.second.supported();
-        const ElectionView* view = find_view(heartbeat, entry.first);
-        return leader == Instance{} || (view != nullptr && view->supports == leader && is_heard_by(leader));
-    });
-}
-
 // Of all votes that this node knows of, its own that are being written among them.
 Term Node::highest_known_term() const {
     Term highest = host_.floor;
@@ -313,66 +283,6 @@ Term Node::highest_known_term() const {
         highest = std::max(highest, election.record().term);
     }
     return highest;
-}
-
-// --- What people are told ---
-
-std::string Node::what_changes_voters() const {
-    const std::vector<NodeId>& wanted = host_.wanted_voters;
-    const std::vector<NodeId>& listed = host_.listed_voters();
-    if (wanted == listed && host_.membership.phase != just_made) return "";
-    const auto names = [&](const std::vector<NodeId>& nodes, const auto& which) {
-        std::string text;
-        for (const NodeId node : nodes) {
-            if (!which(node)) continue;
-            const std::string_view name = host_.setup.name_of(node);
-            text +=
-                (text.empty() ? "" : ", ") + (name.empty() ? "node " + std::to_string(node.value) : std::string{name});
-        }
-        return text;
-    };
-    const auto last_of = [&](NodeId node) -> const Heartbeat* {
-        return node != host_.self.node && host_.is_linked(node) ? &host_.liveness.find(node)->last : nullptr;
-    };
-    const std::string full = names(listed, [&](NodeId node) {
-        if (node == host_.self.node)
-            return elections_.size() >= max_elections && !elections_.contains(voters_election());
-        const Heartbeat* last = last_of(node);
-        return last != nullptr && last->elections.size() >= max_elections &&
-               find_view(*last, voters_election()) == nullptr;
-    });
-    const std::string wait_for_room =
-        full.empty() ? ""
-                     : "waits for room on " + full + ": the change needs an election of its own, and all " +
-                           std::to_string(max_elections) + " are in use, so stop a service or a set of shards";
-    if (wanted == listed) return full.empty() ? "waits until a majority has confirmed the new list" : wait_for_room;
-    const std::string old = names(listed, [&](NodeId node) { return last_of(node) && last_of(node)->voters.empty(); });
-    if (!old.empty()) return "waits until " + old + " can change voters: their daemons are of an older version";
-    if (!host_.may_change_voters) {
-        const std::string others = names(listed, [&](NodeId node) {
-            return node != host_.self.node && (!last_of(node) || last_of(node)->wanted != wanted);
-        });
-        if (others.empty()) return "waits until the other voters have changed the list";
-        return "waits until a majority of the voters has the new voter list; it is missing on " + others;
-    }
-    std::string text = wait_for_room;
-    const auto tell = [&](const char* before, const std::string& nodes, const char* after = "") {
-        if (!nodes.empty()) text += (text.empty() ? "" : "; ") + (before + nodes) + after;
-    };
-    const auto is_added = [&](NodeId node) { return !has(listed, node); };
-    const auto is_removed = [&](NodeId node) { return !has(wanted, node); };
-    tell("adds ", names(wanted, is_added));
-    tell("waits until it hears ", names(wanted, [&](NodeId node) { return is_added(node) && !last_of(node); }));
-    tell("may have to wait until ",
-         names(listed,
-               [&](NodeId node) { return last_of(node) && last_of(node)->wanted != wanted && leads_still(node); }),
-         " has this file");
-    if (!majority_has_records()) tell("waits until a majority has copied ", "the records of scheduled jobs");
-    tell("removes ", names(listed, is_removed));
-    tell("waits until another host can lead what ",
-         names(listed, [&](NodeId node) { return is_removed(node) && leads_still(node); }),
-         " leads, or until a job or lock there has ended");
-    return text;
 }
 
 }  // namespace bellwether::protocol

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocol/base/shards.hpp"
+#include "protocol/core/backing.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/status/workers.hpp"
 #include "protocol/workers/limits.hpp"
@@ -80,11 +81,10 @@ std::vector<NodeId> voters_missed_by(const Life& life, const Host& host, Time no
 
 // 21.12. If the next voter were restarted now, these workers would lose their majority.
 void note_awaited(const Election& election, const Host& host, Time now, WorkerRoll& roll) {
+    if (backs_leading_worker(host, election)) return;
     for (const auto& [id, peer] : host.liveness.peers()) {
         const ElectionView* view = now < peer.heard_until ? find_view(peer.last, election.name()) : nullptr;
         if (view == nullptr || !relays_claim(*view)) continue;
-        const Life* life = host.reception->find(view->supports.incarnation);
-        if (life != nullptr && life->reaches(host.self.node) && election.supported() == view->supports) continue;
         const KnownLeader leader = election.known_leader();
         if (leader.life == view->supports.incarnation) roll.entry(leader.life, leader.worker).is_awaited = true;
     }

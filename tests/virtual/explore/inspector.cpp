@@ -39,11 +39,12 @@ void Inspector::describe_write(Canon& out, std::uint64_t write, const Host& host
 void Inspector::describe(Canon& out, const Node& node) {
     const Host& host = node.host_;
     // The explorer has room for each table, and takes no locks.
-    // `refused` and `gauge` are told to people only, `kept` is on disk, and `leads` sums up the elections.
+    // `refused`, `gauge` and `step_awaited_since` are told to people only, `kept` is on disk, and `leads` sums up the
+    // elections.
     const auto& [floor_write, floor_on_disk, new_state_write, published_at, shown_votes, shown_new, drain_commands,
                  drained_before, answers_after_write, drain_write, left, later_life, last_write_of_life, leads, refused,
                  coming_list, list_write, settled_from, kept, gauge, is_count_new, shown_cannot_win, self_test,
-                 forgotten_term, has_tables_without_room] = static_cast<const NodeState&>(node);
+                 forgotten_term, has_tables_without_room, step_awaited_since] = static_cast<const NodeState&>(node);
     describe(out, host);
     if (node.reception_) describe(out, *node.reception_, host);
     if (node.uplink_) describe(out, *node.uplink_, host);

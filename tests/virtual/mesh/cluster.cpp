@@ -60,6 +60,10 @@ Cluster::Cluster(ClusterOptions options)
                       if (is_checked) fail(std::string{number} + ": " + what);
                   }},
       keeps_story_{options.keeps_story} {
+    // A node wins by the list on its disk. A worker has no disk, and counts as using the first list.
+    invariants_.lists_of = [this, first = single_list(setup_of(1, options).voters())](const Instance& leader) {
+        return (leader.node == worker_id ? first : disk(leader.node.value).membership).lists;
+    };
     for (Id id = 1; id <= options.nodes; ++id) {
         // Each clock shows something else, so that a comparison between two of them goes wrong.
         const Time shows = Time{1h} + (options.nodes - id) * 77min;

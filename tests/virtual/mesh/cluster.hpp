@@ -125,8 +125,9 @@ public:
     std::uint64_t command(Id at, protocol::Command order);
     [[nodiscard]] std::optional<protocol::Answer> answer(std::uint64_t command) const;
 
-    // The check of a host has this result, and, after a change of the file, its node these settings.
+    // The check of a host has this result, its probes find these troubles, or its file has these settings.
     void check(Id node, protocol::Health health);
+    void inspect(Id node, protocol::SelfReport report) { step(host(node), protocol::Inspected{std::move(report)}); }
     void change(Id node, const std::function<void(protocol::Setup&)>& edit);
 
     // Local processes. They do what they are told as the options say.

@@ -1,0 +1,100 @@
+// What the status says of a change of the voters: what is left to do, and what that waits for.
+#include <algorithm>
+
+#include "protocol/core/backing.hpp"
+#include "protocol/core/node.hpp"
+#include "protocol/peers/voter_steps.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+// Each step waits for a while. Only a much longer wait is worth an operator's attention.
+constexpr Duration long_wait_for_step = 1min;
+
+}  // namespace
+
+std::string Node::what_changes_voters() const {
+    const std::vector<NodeId>& wanted = host_.wanted_voters;
+    const std::vector<NodeId>& listed = host_.listed_voters();
+    if (wanted == listed && host_.membership.phase != just_made) return "";
+    const auto names = [&](const std::vector<NodeId>& nodes, const auto& which) {
+        std::string text;
+        for (const NodeId node : nodes) {
+            if (which(node)) text += (text.empty() ? "" : ", ") + name_or_id(host_, node);
+        }
+        return text;
+    };
+    const auto last_of = [&](NodeId node) -> const Heartbeat* {
+        return node != host_.self.node && host_.is_linked(node) ? &host_.liveness.find(node)->last : nullptr;
+    };
+    const std::string full = names(listed, [&](NodeId node) {
+        if (node == host_.self.node)
+            return elections_.size() >= max_elections && !elections_.contains(voters_election());
+        const Heartbeat* last = last_of(node);
+        return last != nullptr && last->elections.size() >= max_elections &&
+               find_view(*last, voters_election()) == nullptr;
+    });
+    const std::string wait_for_room =
+        full.empty() ? ""
+                     : "waits for room on " + full + ": the change needs an election of its own, and all " +
+                           std::to_string(max_elections) + " are in use, so stop a service or a set of shards";
+    if (wanted == listed) return full.empty() ? "waits until a majority has confirmed the new list" : wait_for_room;
+    const std::string old = names(listed, [&](NodeId node) { return last_of(node) && last_of(node)->voters.empty(); });
+    if (!old.empty()) return "waits until " + old + " can change voters: their daemons are of an older version";
+    if (!host_.may_change_voters) {
+        const std::string others = names(listed, [&](NodeId node) {
+            return node != host_.self.node && (!last_of(node) || last_of(node)->wanted != wanted);
+        });
+        if (others.empty()) return "waits until the other voters have changed the list";
+        return "waits until a majority of the voters has the new voter list; it is missing on " + others;
+    }
+    std::string text = wait_for_room;
+    const auto tell = [&](const char* before, const std::string& nodes, const char* after = "") {
+        if (!nodes.empty()) text += (text.empty() ? "" : "; ") + (before + nodes) + after;
+    };
+    const auto is_added = [&](NodeId node) { return !host_.membership.has(node); };
+    const auto is_removed = [&](NodeId node) { return !std::ranges::binary_search(wanted, node); };
+    tell("adds ", names(wanted, is_added));
+    tell("waits until it hears ", names(wanted, [&](NodeId node) { return is_added(node) && !last_of(node); }));
+    tell("may have to wait until ",
+         names(listed,
+               [&](NodeId node) { return last_of(node) && last_of(node)->wanted != wanted && leads_still(node); }),
+         " has this file");
+    if (!majority_has_records()) tell("waits until a majority has copied ", "the records of scheduled jobs");
+    tell("removes ", names(listed, is_removed));
+    tell("waits until another host can lead what ",
+         names(listed, [&](NodeId node) { return is_removed(node) && leads_still(node); }),
+         " leads, or until a job or lock there has ended");
+    if (host_.now > step_awaited_since_ + long_wait_for_step)
+        tell("has waited for more than a minute ", what_next_step_awaits());
+    return text;
+}
+
+// The words after "has waited"; "" if the rest of the sentence says it all.
+std::string Node::what_next_step_awaits() const {
+    std::string lacks;
+    const auto add = [&](const std::string& lack) {
+        if (!lack.empty()) lacks += (lacks.empty() ? "" : "; ") + lack;
+    };
+    const auto next = voters_after_step(/*must_be_backed=*/false);
+    if (!next) {
+        for (const NodeId node : host_.wanted_voters) {
+            if (!host_.membership.has(node) && !votes_by_same_list(host_, node))
+                add(lack_of_backing(host_, node, elections_));
+        }
+        return lacks.empty() ? "" : "for a new voter: " + lacks;
+    }
+    if (!voters_after_step(/*must_be_backed=*/true)) {
+        for (const NodeId node : *next) add(lack_of_backing(host_, node, elections_));
+        return "until running work would keep its majority: " + lacks;
+    }
+    if (!majority_has_records()) return "";
+    const auto election = elections_.find(voters_election());
+    const NodeId maker = election == elections_.end() ? nobody : election->second.known_leader().node;
+    if (maker == nobody) return "for the election of the voter that makes the change";
+    if (maker == host_.self.node) return "for the promises under the last list to end";
+    return "for " + name_or_id(host_, maker) + ", which makes the change: `bellwether status` there says why";
+}
+
+}  // namespace bellwether::protocol
