@@ -256,7 +256,9 @@ bool Node::is_list_settled() {
         if (voter == host_.self.node) return true;
         const Heartbeat& last = host_.liveness.find(voter)->last;
         longest = std::max({longest, last.lease, last.largest_promise});
-        return host_.is_linked(voter) && last.membership == host_.mark;
+        // A voter with a replaced disk cannot tell how long its earlier promises run.
+        const bool knows_its_promises = last.votes || !last.new_state;
+        return host_.is_linked(voter) && last.membership == host_.mark && knows_its_promises;
     });
     if (settled_from_ == never && is_known) {
         settled_from_ = host_.now + host_.params().outlasting(longest);

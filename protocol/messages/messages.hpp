@@ -17,7 +17,7 @@ namespace bellwether::protocol {
 
 inline constexpr std::uint8_t wire_version = 1;
 
-// Which voter list a node goes by. Nodes that differ in it believe nothing of each other's votes.
+// Which voter list a node goes by. A heartbeat with another list gives no promise and no ack (14.2).
 struct MembershipMark {
     std::uint64_t generation{};
     std::uint8_t phase{};
@@ -150,7 +150,7 @@ struct Heartbeat {
     bool unfit{};  // The check of its host does not pass.
     Term floor{};
     Term ceiling{};  // The highest term voted in any election.
-    Duration largest_promise{};  // As on disk. Nothing goes by it now; voters of new state once did.
+    Duration largest_promise{};  // As on disk. A change of the voters waits so long (14.4).
     std::vector<Ack> acks{};
     std::vector<ElectionView> elections{};  // Sorted by name; one out of order may be overlooked.
     std::string version{};  // Of the program, for people; "" if the sender does not say.

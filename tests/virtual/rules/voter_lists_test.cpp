@@ -1,0 +1,228 @@
+// docs/internals/protocol.md 14.2 to 14.5: the rules that the proof of a change of the voters needs.
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include <gtest/gtest.h>
+
+#include "protocol/peers/voter_steps.hpp"
+#include "tests/virtual/mesh/changing_mesh.hpp"
+#include "tests/virtual/mesh/stage.hpp"
+
+namespace bellwether::tests {
+namespace {
+
+using namespace protocol;
+
+// The peer shows a list of the same three voters, with this number and floor.
+void show_list(Peer& peer, std::uint64_t number, Term floor = {}) {
+    Membership list = single_list({{1}, {2}, {3}});
+    list.generation = number;
+    peer.heartbeat.membership = list.mark();
+    peer.heartbeat.voters = list.lists.front();
+    peer.heartbeat.floor = floor;
+    peer.beat();
+}
+
+// 14.2. A request names no list, and may overtake the heartbeat that shows the newer one.
+TEST(VoterLists, TheVoteOfAVoterWithAnOlderListCounts) {
+    Stage stage{best_of_three()};
+    show_list(stage.peer(2), 1000);
+    stage.silence();
+    stage.let_it_stand();
+    ASSERT_EQ(stage.disk().membership.generation, 1000U);
+    stage.elapse(2ms);
+    stage.hear(1, stage.reply_of(1, Verdict::granted));
+    EXPECT_EQ(stage.role(), RoleName::leader) << stage.told();
+}
+
+// 14.2
+TEST(VoterLists, AVoterNeverGrantsToACandidateWhoseListIsOlder) {
+    Stage stage{witness()};
+    show_list(stage.peer(2), 1000);
+    stage.elapse(2ms);
+    stage.peer(3).campaign({9});
+    EXPECT_EQ(stage.ask(3, {9}), Verdict::membership);
+}
+
+// 14.3
+TEST(VoterLists, ANodeNeverGoesBackToAnOlderList) {
+    Stage stage{witness()};
+    show_list(stage.peer(2), 2000);
+    stage.peer(2).stop();
+    stage.elapse(2ms);
+    show_list(stage.peer(3), 1000);
+    stage.elapse(100ms);
+    EXPECT_EQ(stage.disk().membership.generation, 2000U);
+}
+
+// 14.3. Such a grant could elect a leader of the old list after this voter has shown that it uses the new one.
+TEST(VoterLists, AGrantThatStillWaitsForTheDiskIsDroppedWithItsList) {
+    Stage stage{witness()};
+    stage.hold_disk();
+    show_list(stage.peer(2), 1000);
+    stage.peer(3).campaign({9});
+    stage.hear(3, stage.peer(3).vote_request({9}));
+    stage.let_disk_go();
+    stage.elapse(5ms);
+    EXPECT_EQ(stage.disk_term(), Term{9});
+    EXPECT_TRUE(stage.sent<VoteReply>(3).empty()) << stage.told();
+}
+
+// 14.4. The other voters take each list 100 ms after its maker.
+TEST(VoterLists, EachListWaitsForALeaseFromWhenAMajorityUsesIt) {
+    Cluster mesh{{.nodes = 4, .priorities = {{1, 90}}, .keeps_story = false}};
+    mesh.elapse_until(all_follow(1));
+    for (const Id voter : {Id{2}, Id{3}, Id{4}}) mesh.write_slowly(voter, 100ms);
+    begin_change(mesh, 1, {2, 3, 4}, {1, 2});
+    const std::uint64_t first = first_generation(mesh.leaderships().back().term);
+    for (std::uint64_t number = first; number < first + 4; ++number) {
+        mesh.elapse_until(has_list_number(2, number));
+        const TrueTime used_since = mesh.now();
+        mesh.elapse_until(has_list_number(1, number + 1));
+        EXPECT_GE(mesh.now() - used_since, Params{}.lease) << number;
+    }
+    EXPECT_TRUE(has_voters(1, {1, 2}).holds(mesh));
+}
+
+// 14.4. Node 1 is cut off, but may count on node 2 for 6 s. Node 3 has a lease of 300 ms, and adds two voters. If it
+// waited only for its own lease, these three would elect a second leader.
+TEST(VoterLists, TheWaitCoversTheLongestLeaseOfTheOtherVoters) {
+    Cluster mesh{{.nodes = 5,
+                  .priorities = {{1, 90}, {3, 80}},
+                  .observers = {4, 5},
+                  .asleep = {1, 2, 4, 5},
+                  .keeps_story = false}};
+    for (const Id node : {Id{1}, Id{2}}) {
+        mesh.change(node, [](protocol::Setup& setup) { setup.params.lease = 6s; });
+        mesh.start(node);
+    }
+    mesh.elapse_until(all_follow(1));
+    mesh.elapse(200ms);
+    mesh.isolate(1);
+    const std::vector<Id> all{1, 2, 3, 4, 5};
+    begin_change(mesh, 3, {2}, all);
+    for (const Id node : {Id{4}, Id{5}}) install_voter(mesh, node, all);
+    mesh.elapse_without(leads(3), 5s);
+    EXPECT_TRUE(leads(1).holds(mesh));
+    mesh.elapse_until(leads(3));
+}
+
+// 14.4. Node 5 leads "work" by 3 and 4, and these three have a lease of 4 s. The others have 1 s, and have never heard
+// 4 or 5. Then 3 and 4 return one after the other with an empty disk and the short lease, as 6.3 allows. If their word
+// counted, node 1 would take two steps within the lease of 5, and 1, 2 and 6 would elect a second leader.
+TEST(VoterLists, AVoterOfNewStateDoesNotCountForTheWaitBecauseItHasForgottenItsPromises) {
+    Cluster mesh{{.nodes = 6,
+                  .priorities = {{1, 90}},
+                  .observers = {6},
+                  .asleep = {1, 2, 3, 4, 5, 6},
+                  .params = {.lease = 1s},
+                  .election = {.candidate = Candidacy::session},
+                  .keeps_story = false}};
+    const std::vector<Id> wanted{1, 2, 4, 5, 6};
+    const auto set_lease = [&](Id node, Duration lease) {
+        mesh.change(node, [&](protocol::Setup& setup) { setup.params.lease = lease; });
+    };
+    const auto replace_disk = [&](Id node) {
+        mesh.kill(node);
+        set_lease(node, 1s);
+        install_voter(mesh, node, {1, 2, 3, 4, 5, 6});
+    };
+    const auto connect = [&](Id node) {
+        for (const Id other : {Id{1}, Id{2}, Id{6}}) mesh.heal(node, other);
+    };
+    mesh.split({1, 2, 6}, {4, 5});
+    for (const Id node : {Id{3}, Id{4}, Id{5}}) set_lease(node, 4s);
+    for (const Id node : {Id{1}, Id{2}, Id{3}, Id{4}, Id{5}}) mesh.start(node);
+    const SessionId first = mesh.campaign(5, {.election = "work"});
+    mesh.elapse_until(acts(first));
+    begin_change(mesh, 1, {2, 3, 4, 5}, wanted);
+    install_voter(mesh, 6, wanted);
+    mesh.elapse_until(has_list_number(1, 1001));
+
+    mesh.isolate(5);
+    replace_disk(3);
+    mesh.elapse(400ms);
+    connect(4);  // Its support keeps node 1 the leader of `_voters`.
+    mesh.elapse(500ms);
+    replace_disk(4);
+    mesh.elapse(500ms);
+    connect(5);  // Likewise.
+    mesh.elapse(1s);
+    mesh.isolate(5);
+    const SessionId second = mesh.campaign(1, {.election = "work"});
+    mesh.elapse_without(acts(second), 1400ms);
+    EXPECT_TRUE(mesh.acts(first));
+
+    mesh.heal();
+    mesh.elapse_until(has_voters(1, wanted), 40s);
+}
+
+// 14.4. The disks are as after 499 steps in term 1. Number 2000 belongs to the leader of term 2.
+TEST(VoterLists, TheNumbersOfALeaderStayBelowThoseOfTheNextTerm) {
+    Cluster mesh{{.priorities = {{1, 90}}, .asleep = {1, 2, 3}}};
+    for (const Id node : mesh.nodes()) {
+        Durable stored = mesh.disk(node);
+        stored.membership.generation = 1998;
+        mesh.restore(node, stored);
+        mesh.start(node);
+    }
+    mesh.elapse_until(all_follow(1));
+    begin_change(mesh, 1, {2, 3}, {1, 2});
+    ASSERT_EQ(mesh.leaderships().back().term, Term{1});
+    mesh.elapse_until(has_list_number(1, 2000));
+    EXPECT_EQ(mesh.leaderships().back().term, Term{2});
+    EXPECT_EQ(mesh.status(1).voter_list.size(), 3U);
+    mesh.elapse_until(has_voters(1, {1, 2}));
+}
+
+// 14.5
+TEST(VoterLists, NoNodeStandsForATermThatIsNotAboveTheFloorOfItsList) {
+    Stage stage{best_of_three()};
+    show_list(stage.peer(2), 1000, {7});
+    stage.let_it_stand();
+    EXPECT_EQ(stage.sent<VoteRequest>().back().term, Term{8});
+}
+
+// 14.5. Two leaders of `_voters` each remove another voter from {1, 2, 3, 4}. The second one overtakes the list of the
+// first, but for a moment 1 and 2 elect by that list. Then 3 and 4 elect by the second list, without either of them.
+// Only the floor of the second step tells them which terms are used.
+TEST(VoterLists, AStepCarriesTheHighestKnownTermSoThatNoTermIsUsedTwice) {
+    Cluster mesh{{.nodes = 4,
+                  .priorities = {{1, 90}, {3, 80}},
+                  .params = {.lease = 2s},
+                  .election = {.candidate = Candidacy::session}}};
+    const auto lead_once = [&](Id node) {
+        const SessionId session = mesh.campaign(node, {.election = "work"});
+        mesh.elapse_until(acts(session), 500ms);
+        const Term term = term_of(mesh.process(session).token);
+        mesh.resign(session);
+        mesh.elapse(200ms);
+        return term;
+    };
+    mesh.elapse(3s);
+
+    // The list {1, 2, 3} reaches only the disk of its maker.
+    begin_change(mesh, 1, {2, 3, 4}, {1, 2, 3});
+    mesh.elapse(1s);
+    mesh.elapse_until({"1 writes the next list", [&](const Cluster&) { return mesh.host(1).disk.busy(); }});
+    mesh.isolate(1);
+
+    // Node 2 elects the next leader of `_voters`, but misses the new number that this leader gives the old list.
+    begin_change(mesh, 3, {2, 4}, {2, 3, 4});
+    mesh.split({2}, {3, 4});
+    mesh.heal(1, 2);
+    mesh.elapse_until(has_list_number(2, 1001));
+    lead_once(1);
+    const Term used = lead_once(1);
+    ASSERT_GT(used, mesh.disk(4).floor);
+
+    mesh.cut(1, 2);
+    mesh.heal(2, 3);
+    mesh.elapse_until(has_list_number(4, 2001));
+    mesh.isolate(2);
+    EXPECT_GT(lead_once(4), used);
+}
+
+}  // namespace
+}  // namespace bellwether::tests
