@@ -118,14 +118,14 @@ class Crontab(harness.TestCase):
     def test_each_other_line_runs_on_one_host(self):
         lines, mesh = cron_lines(), self.mesh("a b c", lease=3)
         del lines["backups"], lines["vacuum"], lines["reindex"]
-        results = self.call_on_all(mesh, lines.values(), report=self.NOTE, invoices=self.NOTE,
+        results = self.call_on_all(mesh, lines.values(), report=self.NOTE, invoices=self.NOTE, ledger=self.NOTE,
                                    pg_dump=f"{self.NOTE}; echo the dump", **{"import": f"{self.NOTE}; {self.HANG}"})
         results = dict(zip(lines, results))
         status, mail = results["import"].pop()
         self.assertEqual(status, 124)
         self.assertRegex(mail, r"^timeout: sending signal TERM .*\n$")
         self.assertEqual({result for of_line in results.values() for result in of_line}, {(0, "")})
-        self.assertEqual(self.ran(), ["import", "invoices", "pg_dump shop", "report"])
+        self.assertEqual(self.ran(), ["import", "invoices", "ledger", "pg_dump shop", "report"])
         self.assertEqual((self.srv / "shop.sql").read_text(), "the dump\n")
 
     def contend_for_lock(self, a, b):
