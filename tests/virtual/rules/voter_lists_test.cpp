@@ -120,8 +120,8 @@ TEST(VoterLists, AVoterOfNewStateDoesNotCountForTheWaitBecauseItHasForgottenItsP
                   .election = {.candidate = Candidacy::session},
                   .keeps_story = false}};
     const std::vector<Id> wanted{1, 2, 4, 5, 6};
-    const auto set_lease = [&](Id node, Duration lease) {
-        mesh.change(node, [&](protocol::Setup& setup) { setup.params.lease = lease; });
+    const auto set_lease = [&](Id node, Duration length) {
+        mesh.change(node, [&](protocol::Setup& setup) { setup.params.lease = length; });
     };
     const auto replace_disk = [&](Id node) {
         mesh.kill(node);
