@@ -119,7 +119,7 @@ TEST_P(AChangeOfVotersWaits, WhileTheWorkWouldNeedAVoterWhoseDiskHangs) {
     mesh->elapse(1s);
     mesh->stall_disk(2);
     begin_work(1);
-    // A service is safe even before the probe of the disk has reported the hang.
+    // A service that this voter does not support holds the step back even before the hang is reported.
     if (GetParam()) mesh->inspect(2, {.troubles = {{"slow_disk", "a write hangs"}}});
     mesh->elapse(100ms);
     mesh->resign(on_third);
