@@ -98,9 +98,9 @@ std::string refuse_empty(const std::string& text) { return text.empty() ? "must 
 std::string objection_to_token(const std::string& text) {
     const CLI::Range accepted{std::uint64_t{0}, protocol::token_of({protocol::max_term.value - 1}, 0).value};
     if (accepted(text).empty()) return "";
-    return "the tokens cannot go on above " + text +
-           ". Give the highest token that a resource has seen. Do not guess a huge number, because the mesh may then "
-           "run out of tokens: see " +
+    return text +
+           " is no usable token. Give the highest token that a resource has seen, as a whole number without a sign. Do "
+           "not guess a huge number, because the mesh may then run out of tokens: see " +
            protocol::manual::lost_disks;
 }
 
