@@ -3,6 +3,7 @@
     table.py    the shapes, the ends, the cells, and the limits that the manual states
     ends.py     how each end is brought about, for all its cells on one mesh
     scene.py    the two programs of one cell, and what they have recorded
+    stalls.py   when the mesh was slow by itself
     judge.py    what the user does not want, and how that compares with the limits and with a release
     compare.py  the command that plays the table with the packages of this checkout and of the last release
 

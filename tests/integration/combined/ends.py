@@ -12,11 +12,15 @@ from harness.waiting import poll
 from . import judge, table
 from .judge import LEASE
 from .scene import Scene
+from .stalls import Stalls
 
 STEP = LEASE + 1  # For so many seconds, the first step goes on after the end.
 SPREAD = 3  # The steps end within so many further seconds, because dozens of hand-overs at once would be slow.
 AT_ONCE = 3  # So many programs start together. More would cost the others their leases.
 AFTERMATH = 30  # The seconds after the last step in which all must follow.
+TIMEOUT = f"--timeout {STEP + SPREAD + AFTERMATH}s"
+# The command line waits only 2 s for an answer of its daemon, and then exits with 4. A stall of the host is no fault.
+ORDER = 'order() { until bellwether "$@"; status=$?; [ $status != 4 ]; do sleep 1; done; return $status; }; '
 
 
 def config_of(cells):
@@ -78,11 +82,11 @@ class Play:
     def drain(self):
         def check():
             if command.wait() != 0:
-                named = [scene for scene in self.scenes if scene.cell.name in command.output()]
-                for scene in named or self.scenes:
-                    scene.refusals.append(command.output())
+                *_, refusal = command.output().splitlines()  # The lines before it name all work that it has awaited.
+                for scene in [scene for scene in self.scenes if scene.cell.name in refusal] or self.scenes:
+                    scene.refusals.append(refusal)
 
-        command = self.a.spawn("bellwether", "drain", "--timeout", f"{STEP + SPREAD + AFTERMATH}s")
+        command = self.a.spawn("sh", "-c", f"{ORDER} order drain {TIMEOUT}")
         harness.until(lambda: self.a.status()["draining"], "the drain has begun", pause=0.2)
         return check
 
@@ -96,9 +100,10 @@ class Play:
             paused = {each["name"] for each in self.a.status()["elections"] if each["paused"]}
             return all(scene.names & paused or commands[scene].poll() is not None for scene in self.scenes)
 
-        script = (f'bellwether pause "$0" --timeout {STEP + SPREAD + AFTERMATH}s && sleep {judge.PAUSED} && '
-                  'bellwether resume "$0"')
-        commands = {scene: self.c.spawn("sh", "-c", script, scene.cell.name) for scene in self.scenes}
+        # A repeated `resume` may be refused, so only the status of `pause` counts.
+        script = f'{ORDER} order pause "$0" {TIMEOUT} || exit; : >"$1"; order resume "$0"; exit 0'
+        commands = {scene: self.c.spawn("sh", "-c", script, scene.cell.name, scene.folder / "paused")
+                    for scene in self.scenes}
         harness.until(all_are_paused, "all work is paused", pause=0.5)
         return check
 
@@ -117,6 +122,12 @@ class Play:
         return start_again
 
 
+def status_of(host):
+    """With its findings."""
+    return harness.until(lambda: (answer := host.cli("status", "--json", status=None)).status != 4 and answer.json,
+                         f"{host} answers")
+
+
 def play_end(test, programs, cells):
     """Returns the verdict of each of these cells, which have the same end."""
     with ExitStack() as at_end:
@@ -124,7 +135,7 @@ def play_end(test, programs, cells):
         scenes = [at_end.enter_context(closing(Scene(cell, programs, test.folder()))) for cell in cells]
         play = Play(mesh, scenes)
         play.start()
-        stalls = at_end.enter_context(closing(judge.Stalls()))
+        stalls = at_end.enter_context(closing(Stalls(play.b)))
         play.fail_siblings()
         for scene in scenes:
             scene.ended_at = time.time()
@@ -133,7 +144,7 @@ def play_end(test, programs, cells):
         complete_end()
         poll(lambda: all(scene.has_played() for scene in scenes), AFTERMATH, pause=0.5)
         time.sleep(2)  # For what must not follow, and for the news of a failure to reach all hosts.
-        statuses = {host.name: host.cli("status", "--json", status=None).json for host in mesh}
+        statuses = {host.name: status_of(host) for host in mesh}
         return {scene.cell: judge.verdict_of(scene, statuses, stalls) for scene in scenes}
 
 

@@ -2,14 +2,13 @@
 
 import itertools
 import re
-import threading
 import time
 from typing import NamedTuple
 
 LEASE = 6  # Seconds.
 LONGEST_GAP = 0.75 * LEASE
 LONGEST_EXIT = 5
-PAUSED = 2  # Work that has stopped stays paused for so long. Its last host would not lead again any sooner.
+MARGIN = 1.5  # A wait that is so close to its limit is no fault, but does not show either that a fault has gone.
 
 FAULTS = {
     "beside": "a step runs beside the next holder's",
@@ -31,29 +30,8 @@ HARMLESS = re.compile(r"\bwaiting\b|\d:\d\d.* bellwether\.\w+ \w+$")
 
 class Verdict(NamedTuple):
     faults: dict  # The name of each fault, with what was seen.
-    doubts: set = frozenset()  # Faults of time that a stall of the host would explain.
+    doubts: set = frozenset()  # Faults of time that were neither seen nor ruled out, as on a host that has stalled.
     evidence: str = ""
-
-
-class Stalls:
-    """Notes when this process could not run. That time does not count against a program."""
-
-    def __init__(self):
-        self._stalls, self._is_closed = [], threading.Event()
-        threading.Thread(target=self._watch, daemon=True).start()
-
-    def _watch(self):
-        before = time.time()
-        while not self._is_closed.wait(0.1):
-            if (now := time.time()) - before > 0.3:
-                self._stalls.append((before, now))
-            before = now
-
-    def between(self, begin, end):
-        return sum(max(0, min(end, last) - max(begin, first)) for first, last in list(self._stalls))
-
-    def close(self):
-        self._is_closed.set()
 
 
 def _of_steps(scene, steps):
@@ -72,8 +50,8 @@ def _of_steps(scene, steps):
 def _waits(scene, steps):
     """Each wait with its fault, its beginning, its end, and the seconds that it may take."""
     if steps[0].end and steps[1:]:
-        is_paused = scene.cell.end == "pause" and scene.cell.shape != "job"  # After a job, only its lock moves on.
-        yield "gap", steps[0].end, steps[1].begin, LONGEST_GAP + is_paused * PAUSED
+        # Once `pause` has returned, the gap is the operator's wish.
+        yield "gap", steps[0].end, min(steps[1].begin, scene.paused_at()), LONGEST_GAP
     if scene.is_told_to_exit and (last := [step for step in steps if step.host == "a"][-1]).end:
         yield "lingers", last.end, scene.exits.get("a", time.time()), LONGEST_EXIT
 
@@ -115,7 +93,7 @@ def verdict_of(scene, statuses, stalls):
     for fault, begin, end, longest in _waits(scene, steps):
         if end - begin - stalls.between(begin, end) > longest:
             faults[fault] = f"{end - begin:.1f} s"
-        elif end - begin > longest:
+        elif end - begin + stalls.between(begin - LEASE, begin) > longest - MARGIN:  # The step may have ended late.
             doubts.add(fault)
     return Verdict(faults, doubts, scene.evidence())
 

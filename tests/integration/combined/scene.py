@@ -1,5 +1,6 @@
 """The two programs of one cell, and what they have recorded."""
 
+import math
 import threading
 import time
 from pathlib import Path
@@ -56,6 +57,11 @@ class Scene:
 
     def finish_step(self):
         (self.folder / "finish").touch()
+
+    def paused_at(self):
+        """When `pause` has returned, which creates that file."""
+        file = self.folder / "paused"
+        return file.stat().st_mtime if file.exists() else math.inf
 
     def steps(self):
         """In the order of their beginnings. A step that its process has not outlived is cut."""
