@@ -50,8 +50,7 @@ class BusyLock(harness.SteadyCase):
 
         def is_right(way):
             timeouts = self.timeouts_of_a_rush(mesh, way)
-            text = "" if way == "Python" else HELD
-            others = [each for each in timeouts if not re.match(rf"timeout \(held\).*{text}", each)]
+            others = [each for each in timeouts if not re.match(rf"timeout \(held\).*{HELD}", each)]
             print(f"{way}: {len(others)} of {len(timeouts)} timeouts do not name the holder: {set(others)}")
             return len(timeouts) >= 50 and 50 * len(others) <= len(timeouts)
 

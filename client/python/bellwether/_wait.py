@@ -67,6 +67,7 @@ class LockWait(Wait):
             raise ValueError("timeout must be a number of seconds, 0 for a try-lock, or None for no limit")
         super().__init__(math.inf if timeout is None else timeout)
         self._obstacle: str | None = None  # The text of the daemon, while the obstacle lasts.
+        self._last_obstacle = ""
         self._first_hindered_at = math.inf
 
     def ends_at(self) -> float:
@@ -78,7 +79,7 @@ class LockWait(Wait):
         """Takes each line that arrives before the work begins."""
         event, reason = heard["event"], heard.get("reason")
         if event == "pending" and reason != "not_leading":
-            self._obstacle = heard["text"]
+            self._obstacle = self._last_obstacle = heard["text"]
             self._first_hindered_at = min(self._first_hindered_at, _platform.now())
         elif event in ("joined", "pending", "granted") or event == "lost" and reason == "limit":
             self._obstacle = None
@@ -90,7 +91,9 @@ class LockWait(Wait):
 
     def failure(self, error: OSError) -> Timeout:
         when = f"within {self.timeout:g} s" if self.timeout else "at this try"
-        cause = (self._obstacle or "") if isinstance(error, TimeIsUp) else error
+        cause = str(error)
+        if isinstance(error, TimeIsUp):  # The reason "held" outlasts its obstacle.
+            cause = self._last_obstacle if error.reason == "held" else self._obstacle or ""
         return _timeout(f"this call did not get the lock {when}: {cause}", error)
 
 
