@@ -77,7 +77,7 @@ class Python(packages.Python, Pace, Exceptions, Conformance, harness.TestCase):
     keeps_lead_through_pause = True
 
     def samples(self):
-        return [each for each in self.readme("python") if "FakeNode" not in each and "lifespan" not in each]
+        return [each for each in self.readme("python") if "__main__" in each]
 
     def services(self):
         return [[self.home / "from-archive/.venv/bin/python", "-uc", text] for text in self.samples()
