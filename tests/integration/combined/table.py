@@ -51,7 +51,8 @@ LIMITS = [
     Sentence("Java_job_restart", "jobs log", "docs/locks.md",
              "In Java, the stop of a daemon interrupts an inner lock despite the grace around it."),
     Sentence("(Python|asyncio|Go|Node)_job_restart", "jobs log", "docs/packages.md",
-             "The call fails as interrupted if the host loses the lead during the job"),
+             "In Python, Go and Node.js, the stop of the daemon interrupts a job, even if the job finishes within its "
+             "grace."),
     Sentence("(Go|Node)_job_sigterm", "jobs log", "docs/packages.md",
              "In Go and Node.js, a job is also interrupted by its own context or signal."),
     Sentence("asyncio_cancels_(drain|pause|restart)", "gap", "docs/packages.md",
