@@ -27,15 +27,36 @@ func (l *Leadership) awaitShutdown(ofWork error) {
 // obeys reports whether work has only passed on its cancellation, perhaps through an inner Lock or Once. reason is why
 // the leadership of that work has ended, and is empty if only the program has ended ctx.
 func obeys(ctx context.Context, reason string, err error) bool {
-	// Only the cause of a signal counts, because any other cause may be the failure for which ctx was cancelled.
-	if cause := causeOf(ctx); errors.Is(err, context.Canceled) || isSignal(cause) && errors.Is(err, cause) {
-		return true
+	return errors.Is(err, context.Canceled) || isOnly(err, func(part error) bool { return passesOn(ctx, reason, part) })
+}
+
+func passesOn(ctx context.Context, reason string, err error) bool {
+	if inner, isInner := err.(*interruptedError); isInner {
+		if inner.isLoss && reason == "" { // That loss may be why ctx was cancelled.
+			return false
+		}
+		return inner.ofWork == nil || isOnly(inner.ofWork, func(part error) bool { return passesOn(ctx, reason, part) })
 	}
-	var inner *interruptedError
-	if !errors.As(err, &inner) || inner.isLoss && reason == "" { // That loss, too, may be why ctx was cancelled.
+	if errors.Unwrap(err) != nil {
 		return false
 	}
-	return inner.ofWork == nil || obeys(ctx, reason, inner.ofWork)
+	// Only the cause of a signal counts, because any other cause may be the failure for which ctx was cancelled.
+	cause := causeOf(ctx)
+	return errors.Is(err, context.Canceled) || isSignal(cause) && errors.Is(err, cause)
+}
+
+// isOnly reports whether err, or an error that it wraps, passes the test. Unlike with errors.Is, each part of a joined
+// error must pass, because another part may be a failure, such as that of a deferred Close.
+func isOnly(err error, test func(error) bool) bool {
+	if joined, isJoined := err.(interface{ Unwrap() []error }); isJoined {
+		for _, part := range joined.Unwrap() {
+			if !isOnly(part, test) {
+				return false
+			}
+		}
+		return true
+	}
+	return err != nil && (test(err) || isOnly(errors.Unwrap(err), test))
 }
 
 // isSignal reports whether signal.NotifyContext has set this cause, as it does since Go 1.26. The type is not exported.
@@ -46,7 +67,9 @@ func isSignal(cause error) bool {
 // isWorthLogging reports whether work that had to stop has returned an error of its own. A request that was cut off by
 // the cause of ctx is no such error, whatever that cause is.
 func isWorthLogging(ctx context.Context, reason string, err error) bool {
-	var request *url.Error
-	isCutOff := ctx.Err() == context.Canceled && errors.As(err, &request) && errors.Is(request.Err, causeOf(ctx))
-	return err != nil && !isCutOff && !obeys(ctx, reason, err)
+	isCutOff := func(part error) bool {
+		request, isRequest := part.(*url.Error)
+		return isRequest && ctx.Err() == context.Canceled && errors.Is(request.Err, causeOf(ctx))
+	}
+	return err != nil && !isOnly(err, isCutOff) && !obeys(ctx, reason, err)
 }

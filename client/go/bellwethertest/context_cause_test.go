@@ -65,3 +65,11 @@ func TestAShardThatMakesItsOwnFailureTheCauseIsLogged(t *testing.T) {
 	cancel(failure)
 	expect(t, strings.Contains(outer.end(failure), "connection refused"), true)
 }
+
+func TestAFailureBesideARequestThatIsCutOffIsLogged(t *testing.T) {
+	ctx, cancel := context.WithCancelCause(context.Background())
+	outer := startOuterWork(t, ctx, true)
+	cancel(errors.New("the program ends"))
+	logged := outer.end(errors.Join(cutOffRequest(outer.ctx), errors.New("disk full")))
+	expect(t, strings.Contains(logged, "disk full"), true)
+}
