@@ -163,6 +163,12 @@ class Loops(_Server):
         self.assert_said(server, begins=1, ends=1, told=0)
         self.assertNotIn(WARNING, server.output())
 
+    def test_a_long_step_beside_a_single_call_of_the_programs_hook_gets_no_warning(self):
+        server = self.looping(rounds=1, step=6000, late=1, patience=0)
+        self.assertEqual(server.stop(), 143)
+        self.assert_said(server, booked=2)
+        self.assertEqual(server.output().count(WARNING), 0, server.output())
+
     def test_a_job_that_takes_a_lock_for_each_step_gets_no_warning(self):
         server = self.looping(job=2, rounds=14)
         self.assertEqual(server.stop(), 143)

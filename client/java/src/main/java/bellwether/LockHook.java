@@ -20,7 +20,7 @@ final class LockHook {
     private static final Map<String, Long> FREE_AT = new HashMap<>(); // Of the locks that this process has just held.
     private static Thread hook; // The JVM has it only while there are calls, so that the library can be unloaded.
     private static long releasedAt = System.nanoTime() - LockWait.LEAST_WAIT; // When a holder's call has last ended.
-    private static Lock<?> lateCall; // The last one that has begun after the signal, and not inside other work.
+    private static Lock<?> lateCall; // The last one after the signal that follows a release, as in a loop.
     private static boolean isTimeUp;
 
     private LockHook() { }
@@ -36,7 +36,8 @@ final class LockHook {
         }
         CALLS.put(lock, call);
         if (Exit.hasBegun() && !mayGoOn(lock)) lock.leave();
-        if (mayGoOn(lock) && !isInsideWork()) lateCall = lock;
+        boolean followsRelease = System.nanoTime() - releasedAt < LockWait.LEAST_WAIT;
+        if (mayGoOn(lock) && followsRelease && !isInsideWork()) lateCall = lock;
     }
 
     // The work around such a lock has an end of its own, so the lock needs no remedy.
@@ -86,9 +87,9 @@ final class LockHook {
         return true;
     }
 
-    // Returns whether there was such a call.
+    // Returns whether such a call keeps the JVM alive now.
     private static synchronized boolean warnOfLateCall() {
-        if (lateCall == null) return false;
+        if (lateCall == null || !CALLS.containsKey(lateCall) && !isPassedOn(lateCall, System.nanoTime())) return false;
         lateCall.log(Level.WARNING, "new calls of this lock keep the JVM alive, for up to " + Options.text(LONGEST_WAIT)
                 + " after the signal to end. If a loop makes them, stop the loop in your own shutdown hook, or give a"
                 + " grace to the outermost lock, but never to a lock inside other work", null);
