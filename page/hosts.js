@@ -43,6 +43,8 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
     const successions = forecast.if_it_fails[host.name] ?? [];
     const hasForecast = !status.worker && isHeard(host) && (!status.voter || status.quorum_linked);
     const state = stateOf(host, status, isHeard(host), now, shards);
+    // Without a voter to spare, the elections stop, too, and the row says that.
+    const stopsJobs = status.linked > status.quorum && votersThatJobsNeed(status)?.includes(host.name);
     return {
       name: host.name,
       since: host.heard_ago_ms,
@@ -52,7 +54,8 @@ function hostsOf({ status, forecast, unix_ms: now }, shards) {
       state: state.text,
       hears: !isHeard(host) ? '' : isAlone ? 'no other voter' :
         missed.length === 0 ? 'all others' : `all but ${joined(missed, Infinity)}`,
-      failure: !hasForecast ? '' : failureOf(successions, status, shards),
+      failure: !hasForecast ? '' :
+        failureOf(successions, status, shards) + (stopsJobs ? '; scheduled jobs may not start' : ''),
       isRisk: losesWork(successions, status, !host.voter || status.linked > status.quorum),
     };
   });

@@ -22,9 +22,9 @@ function jobsOf({ status, findings }) {
 const clockTolerance = 300;  // Seconds.
 
 // As `bellwether forecast` judges it: a job starts only if a majority of the voters can write its record, and their
-// clocks agree. Returns what follows "The mesh", or null if the jobs can spare any one voter.
-function riskOfJobs(status) {
-  if (status.jobs.length === 0) return null;
+// clocks agree. Returns the names of the voters that the jobs cannot spare, or null if they lack that majority now.
+function votersThatJobsNeed(status) {
+  if (status.jobs.length === 0) return [];
   const isUp = ({ heard_ago_ms: ago, silent, leaving }) => ago !== null && ago < status.lease_ms && !silent && !leaving;
   const canWrite = ({ troubles = [] }) => !troubles.some(({ code }) => code === 'disk_full' || code === 'disk_fails');
   const writers = [{ ...status, name: status.node }, ...status.peers.filter(isUp)]
@@ -32,10 +32,15 @@ function riskOfJobs(status) {
     .map(({ name, unix_s: time }) => ({ name, time: time || status.unix_s }));  // An old daemon tells no time.
   const hasMajority = (voters) => voters.some((witness) =>
     voters.filter(({ time }) => Math.abs(time - witness.time) <= clockTolerance).length >= status.quorum);
-  if (!hasMajority(writers)) return 'may start no scheduled job now';
-  const needed = writers.filter((voter) => !hasMajority(writers.filter((other) => other !== voter)));
-  if (needed.length === 0) return null;
-  return `may need ${joined(needed.map(({ name }) => name).sort())} to start its scheduled jobs`;
+  if (!hasMajority(writers)) return null;
+  return writers.filter((voter) => !hasMajority(writers.filter((other) => other !== voter))).map(({ name }) => name);
+}
+
+// What follows "The mesh", or null if the jobs can spare any one voter.
+function riskOfJobs(status) {
+  const needed = votersThatJobsNeed(status);
+  if (needed === null) return 'may start no scheduled job now';
+  return needed.length === 0 ? null : `may need ${joined(needed.sort())} to start its scheduled jobs`;
 }
 
 // Of many jobs, those with a fault come first.

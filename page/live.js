@@ -159,6 +159,7 @@ function changeOf(change) {
     at,
     gap,
     isBound: isGapABound(change.cause),
+    isFault: Boolean(change.previous) && !change.planned,
     leader: change.leader,
     text: change.sentence,
     details: stagesOf(change),

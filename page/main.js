@@ -5,10 +5,12 @@ const ranges = [['minute', minute], ['2 minutes', 2 * minute], ['5 minutes', 5 *
   ['hour', hour], ['day', day], ['week', 7 * day], ['30 days', 30 * day]];
 
 // Shows the last few changes, if the reader does not choose. A change that is more than twice as old as the next one
-// is left out, because it would squeeze the newer ones together.
+// is left out, because it would squeeze the newer ones together. But the last fault among them is always shown.
 function rangeOf(drawing, election) {
-  const ages = election.changes.slice(-5).map(({ at }) => Math.max(drawing.until - at, minute / 2));
-  const oldest = ages.findLast((age, index) => index === 0 || ages[index - 1] > 2 * age);
+  const last = election.changes.slice(-5);
+  const ages = last.map(({ at }) => Math.max(drawing.until - at, minute / 2));
+  const afterGap = ages.findLast((age, index) => index === 0 || ages[index - 1] > 2 * age) ?? 0;
+  const oldest = Math.max(afterGap, ages.findLast((age, index) => last[index].isFault) ?? 0);
   const needed = oldest ? oldest * 1.1 : hour;
   return (ranges.find(([, range]) => range >= needed) ?? ranges.at(-1))[1];
 }

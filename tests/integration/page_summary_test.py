@@ -53,6 +53,7 @@ class Jobs(_Page):
         self.expect(SURVIVES, 0)
         disks[b].use_up_room()
         self.expect("The mesh may need a and c to start its scheduled jobs.", 1)
+        self.browser.wait_for("document.body.innerText.split('; scheduled jobs may not start').length === 3")
         disks[c].use_up_room()
         self.expect("The mesh may start no scheduled job now.", 0)  # Nothing is lost if this voter goes down.
 
@@ -77,6 +78,19 @@ class Range(_Page):
         self.until_shows("minute")
         let_pass(60)
         self.until_shows("2 minutes")
+
+    def test_a_crash_stays_in_sight_after_the_leader_is_back(self):
+        a, b, _ = mesh = self.mesh("a b c", http=True, start=False)
+        clocks = [Dials(node) for node in mesh]
+        mesh.boot()
+        a.kill()
+        mesh.until_leads(b)
+        for clock in clocks:
+            clock.move_clock(1200)
+        a.start()
+        mesh.until_leads(a)
+        self.open(b)
+        self.until_shows("hour")
 
 
 if __name__ == "__main__":
