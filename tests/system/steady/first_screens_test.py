@@ -60,6 +60,8 @@ class DeadEnds(harness.SteadyCase):
         mesh.until_leads(a)
         self.assertIn("run this on the host of x", c.cli("stepdown", "--node", "x", status=4).err)
         said = c.cli("stepdown", "--node", "a", status=4).err
+        with_file = c.cli("stepdown", "--node", "a", "--config", c.file, status=4).err
+        self.assertEqual(with_file.partition(";")[2], said.partition(";")[2])
         c.cli("stepdown", "--node", "a", "--for", "1h", *said.strip().split("to ask a, add ")[1].split(" ", 1))
         mesh.until_leads(b)
 

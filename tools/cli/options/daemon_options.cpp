@@ -107,14 +107,20 @@ std::string origin_of(const std::string& run_dir) {
     return variable != nullptr && !run_dir.empty() && run_dir == variable ? ", which BELLWETHER_RUN_DIR names" : "";
 }
 
-// The run directory may be that of another node on this host, beside which the wanted one has its own.
+// The run directory may be that of another node on this host, beside which the wanted one has its own. Empty if not.
+std::filesystem::path node_beside(const DaemonOptions& options) {
+    if (options.run_dir.empty() || options.node.empty()) return {};
+    for (const std::filesystem::path& other : client::nodes_below(options.run_dir)) {
+        std::filesystem::path beside = other.parent_path() / options.node;
+        if (!client::why_not_reachable(beside)) return beside;
+    }
+    return {};
+}
+
 std::string way_to_node(const DaemonOptions& options) {
     if (options.run_dir.empty() || options.node.empty()) return "";
-    for (const std::filesystem::path& other : client::nodes_below(options.run_dir)) {
-        const std::filesystem::path beside = other.parent_path() / options.node;
-        if (client::why_not_reachable(beside)) continue;
+    if (const std::filesystem::path beside = node_beside(options); !beside.empty())
         return "; to ask " + options.node + ", add --run-dir " + beside.string();
-    }
     return "; run this on the host of " + options.node + ", or name its directory with --run-dir if it runs here";
 }
 
@@ -137,7 +143,14 @@ std::filesystem::path locate(const DaemonOptions& options, bool any) {
         const std::string text = missing->text + origin_of(options.run_dir) + way_to_node(options);
         throw Failure{exit_no_daemon, lacks_worker ? text + "; " + node::join_needs_with_worker : text};
     }
-    return std::get<std::filesystem::path>(std::move(located));
+    // With a cluster and a node, the answer is where that daemon would run, whether it does or not.
+    std::filesystem::path found = std::get<std::filesystem::path>(std::move(located));
+    if (wanted.cluster && client::why_not_reachable(found) &&
+        node_beside(options).parent_path().filename() == *wanted.cluster) {
+        throw Failure{exit_no_daemon,
+                      "no node " + options.node + " at or below " + places_searched(options) + way_to_node(options)};
+    }
+    return found;
 }
 
 }  // namespace
