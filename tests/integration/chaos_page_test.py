@@ -1,5 +1,6 @@
 """Runs the commands of docs/chaos.md as the page prints them."""
 
+import os
 import re
 import signal
 from pathlib import Path
@@ -103,6 +104,15 @@ class OwnFaults(_Page):
         self.assertIn(SAFE, report)
         self.assertRegex(report, r"(?s)leads .*after the kill.*The leader was killed.*The next one led after")
         self.shell(self.MESH.format("status"))  # All nodes run again.
+
+    def test_ctrl_c_leaves_no_node_dead(self):
+        script = harness.Process(["bash", "-c", self.SCRIPT.replace("sleep 2", "echo dead; sleep 600")],
+                                 self.folder() / "log", cwd=self.home, env=self.env)
+        self.addCleanup(script.close)
+        harness.until(lambda: "dead" in script.output(), "the leader is killed")
+        os.killpg(script.pid, signal.SIGINT)
+        self.assertNotEqual(script.wait(), 0)
+        self.shell(self.MESH.format("status"))
 
     def test_the_script_fails_if_its_faults_break_a_rule(self):
         """In the last round all nodes lose their disks, so the tokens begin anew."""

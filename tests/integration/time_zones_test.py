@@ -105,6 +105,8 @@ class _Zone(harness.TestCase):
         self.hosts.reload(self.hosts.file())
         until_no_finding(self.hosts, "job_overdue")
         self.assertEqual([each for each in a.findings() if each["severity"] != "info" and each["elections"]], [])
+        a.cli(*re.search("`bellwether (forget .*?)`", PAGE)[1].replace("ledger", "advised").split())
+        self.assertNotRegex(a.cli("status", status=None).out, r"advised(?!-local)")
 
 
 class East(_Zone):
