@@ -7,6 +7,7 @@ package bellwethertest_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/url"
 	"strings"
 	"testing"
@@ -72,4 +73,24 @@ func TestAFailureBesideARequestThatIsCutOffIsLogged(t *testing.T) {
 	cancel(errors.New("the program ends"))
 	logged := outer.end(errors.Join(cutOffRequest(outer.ctx), errors.New("disk full")))
 	expect(t, strings.Contains(logged, "disk full"), true)
+}
+
+func TestAFailureThatIsJoinedToTheCancellationIsLogged(t *testing.T) {
+	failure := errors.New("disk full")
+	forEachOuterWork(t, func(t *testing.T, isShard bool, take call) {
+		for _, isInside := range []bool{false, true} {
+			outer := startOuterWork(t, context.Background(), isShard)
+			err := innerResult(t, outer.ctx, take, func(*bellwethertest.Node, uint64) { outer.revoke() },
+				func(ctx context.Context) error {
+					if isInside {
+						return errors.Join(ctx.Err(), failure)
+					}
+					return ctx.Err()
+				})
+			if !isInside {
+				err = errors.Join(err, failure)
+			}
+			expect(t, strings.Contains(outer.end(fmt.Errorf("the step: %w", err)), "disk full"), true)
+		}
+	})
 }

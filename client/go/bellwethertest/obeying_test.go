@@ -148,29 +148,3 @@ func TestAShardThatEndsItsProgramBecauseItHasLostALockIsLogged(t *testing.T) {
 	cancel()
 	expect(t, strings.Contains(outer.end(err), "the lock was lost"), true)
 }
-
-// As errors.Join makes it, which Go 1.19 lacks.
-type joined []error
-
-func (j joined) Error() string   { return fmt.Sprint([]error(j)) }
-func (j joined) Unwrap() []error { return j }
-
-func TestAFailureThatIsJoinedToTheCancellationIsLogged(t *testing.T) {
-	failure := errors.New("disk full")
-	forEachOuterWork(t, func(t *testing.T, isShard bool, take call) {
-		for _, isInside := range []bool{false, true} {
-			outer := startOuterWork(t, context.Background(), isShard)
-			err := innerResult(t, outer.ctx, take, func(*bellwethertest.Node, uint64) { outer.revoke() },
-				func(ctx context.Context) error {
-					if isInside {
-						return joined{ctx.Err(), failure}
-					}
-					return ctx.Err()
-				})
-			if !isInside {
-				err = joined{err, failure}
-			}
-			expect(t, strings.Contains(outer.end(fmt.Errorf("the step: %w", err)), "disk full"), true)
-		}
-	})
-}
