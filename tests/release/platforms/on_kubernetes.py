@@ -1,6 +1,7 @@
 """docs/containers.md on a Kubernetes of one node, with a DNS cache of 30 s."""
 
 import json
+import re
 import time
 
 import boxes
@@ -28,6 +29,7 @@ class Kubernetes(Cluster):
         self.node.sh(UNPACK + printed("cat settings.toml"))
         self.check_callers()
         self.check_disruption_budget()
+        self.check_forecast()
         restart = printed("kubectl delete pod")
         for script in restart, restart, boxes.during_backup("kubectl exec bellwether-2 -c web --", restart):
             with self.step("a rolling restart", boxes.LEASE):
@@ -126,6 +128,10 @@ class Kubernetes(Cluster):
             self.evict(act.node, 0)
             self.assertIn("disruption budget", self.evict(min({"bellwether-0", "bellwether-1"} - {act.node}), 1))
         self.until_well(voters=3)
+
+    def check_forecast(self):
+        (line,) = re.findall(r"`(kubectl exec [^`]* forecast)`", (harness.ROOT / "docs/containers.md").read_text())
+        self.assertIn("survives the failure of any 1 host", self.node.sh(line))
 
     def check_scaling(self):
         with self.step("from 3 to 5", boxes.LEASE, restarts=False):
