@@ -140,6 +140,10 @@ class MixedWith289c299c(MixedWithb5445a6e):
     RELEASE = "289c299c"
 
 
+class MixedWithb3c4e56e(MixedWithb5445a6e):
+    RELEASE = "b3c4e56e"
+
+
 class StateOf70c10ed(_State):
     RELEASE = "70c10ed"
 
@@ -257,6 +261,10 @@ class StateOf289c299c(StateOfd66b8d2):
     RELEASE = "289c299c"
 
 
+class StateOfb3c4e56e(StateOfd66b8d2):
+    RELEASE = "b3c4e56e"
+
+
 class WorkersWithb5445a6e(harness.TestCase):
     RELEASE = "b5445a6e"
 
@@ -320,6 +328,10 @@ class WorkersWith1025c457(WorkersWithb5445a6e):
 
 class WorkersWith289c299c(WorkersWithb5445a6e):
     RELEASE = "289c299c"
+
+
+class WorkersWithb3c4e56e(WorkersWithb5445a6e):
+    RELEASE = "b3c4e56e"
 
 
 class LocksWith6aab6649(harness.SteadyCase):

@@ -2,7 +2,6 @@
 
 import harness
 from harness import PYTHON, ROOT, now, until
-from harness.places import RELEASES
 
 # As docs/locks.md advises: many keys are hashed onto a few names. Each thread holds its lock for 100 ms.
 ORDERS = """
@@ -65,9 +64,11 @@ class LocksOnWorkers(_BesideBusyLocks):
         self.replace_lost_voter("one", "two")
 
 
-class WithTheLastRelease(harness.TestCase):
+class With289c299c(harness.TestCase):
+    """That release, 0.13.0, waits until each voter shows its support for a held lock. Later ones do not."""
+
     def test_a_lost_voter_is_replaced_beside_a_service_and_a_held_lock(self):
-        old = harness.release(RELEASES[-1])
+        old = harness.release("289c299c")
         for of_old_version in "a d", "b":
             with self.subTest(old=of_old_version):
                 a, b, c = mesh = self.mesh("a b c", lease=2, start=False)
