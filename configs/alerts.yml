@@ -24,7 +24,7 @@ groups:
 
       # If only the scrape of the leader fails, the other nodes still name it. The call of a scheduled job is a candidate
       # while it waits for a better host, and each scrape may meet that moment. Work that fails has alerts of its own.
-      # A daemon of 0.2.0 takes the name of a set for an election.
+      # For the name of a set, only its shards count.
       - alert: BellwetherNoLeader
         expr: |
           group by (job, election) (label_replace(
@@ -156,7 +156,7 @@ groups:
           summary: "{{ $labels.instance }} and {{ $labels.peer }} do not hear each other"
           description: "`bellwether status` on both hosts says what is wrong with the connection."
 
-      # A service that is deployed again is also elected again. Since 0.3.0, daemons know that no fault was the cause.
+      # A service that is deployed again is also elected again. The daemons know that no fault was the cause.
       # Work that fails has an alert of its own.
       - alert: BellwetherLeaderKeepsChanging
         expr: |
