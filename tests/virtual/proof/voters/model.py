@@ -1,4 +1,5 @@
-"""A model of changes of the voters (protocol.md, 14.2 to 14.5), with any number of hosts, lists and elections.
+"""A model of changes of the voters and of empty disks (protocol.md, 14.2 to 14.5 and 6.2 to 6.5), with any number of
+hosts, lists and elections. state.py has the words.
 
 `_voters` is one of the elections, so nothing here assumes that it has one leader. Steps, `rule` and `need` mean the
 same as in election/model.py. A line that says "Given" takes from that model what one voter or one leader does in one
@@ -7,95 +8,14 @@ election. No such line speaks of two majorities.
 docs/internals/verification.md#changes-of-the-voters lists what the code does beyond this model.
 """
 
-from typing import Annotated
+from z3 import And, If, Implies, Not, Or
 
-from z3 import And, Const, DeclareSort, If, Implies, IntSort, Not, Or
-
-from logic import ALL, Flag, Step, Table, Time, Value, function, larger
-from quorums import Quorum, Voter, Voters, overlap
-
-Term = Annotated[Value, IntSort()]
-Number = Annotated[Value, IntSort()]
-
-# A `Voter` is any host, listed or not. A `Quorum` is any set of hosts.
-is_majority = function("is_majority", Quorum, Quorum, Flag)  # The first is a majority of the second.
-are_near = function("are_near", Quorum, Quorum, Flag)  # They differ by one host at most.
-
-List = Annotated[Value, DeclareSort("List")]
-FIRST_LIST = Const("first_list", DeclareSort("List"))
-voters = function("voters", List, Quorum)
-number = function("number", List, Number)
-is_just_made = function("is_just_made", List, Flag)
-carries = function("carries", List, Term)  # The floor that its maker gave it.
-
-Election = Annotated[Value, DeclareSort("Election")]
-OF_VOTERS = Const("_voters", DeclareSort("Election"))
-
-Campaign = Annotated[Value, DeclareSort("Campaign")]  # One life stands for one term, as candidate and as leader.
-term = function("term", Campaign, Term)
-host = function("host", Campaign, Voter)
-election = function("election", Campaign, Election)
-began_under = function("began_under", Campaign, List)
-first_number = function("first_number", Campaign, Number)  # Its term times 1000.
-number_limit = function("number_limit", Campaign, Number)  # The same for the next term.
-
-Beat = Annotated[Value, DeclareSort("Beat")]  # What a heartbeat says of its sender.
-author = function("author", Beat, Voter)
-shows = function("shows", Beat, List)
-shown_floor = function("shown_floor", Beat, Term)
-ceiling = function("ceiling", Beat, Term)
-sent_at = function("sent_at", Beat, Time)
-longest = function("longest", Beat, Time)  # The larger of `lease` and `largest_promise`.
-
-Promise = Annotated[Value, DeclareSort("Promise")]  # A grant, or the support in a heartbeat.
-giver = function("giver", Promise, Voter)
-taker = function("taker", Promise, Campaign)
-given_under = function("given_under", Promise, List)
-end = function("end", Promise, Time)  # The taker counts on it until then, and the giver keeps it that long.
-is_vote = function("is_vote", Promise, Flag)
-
-
-class Lists(Voters):
-    def declare(self) -> None:
-        self.published = self.table(Beat, Flag, first=False)
-        self.given = self.table(Promise, Flag, first=False)
-
-        # A candidate or leader.
-        self.begun = self.table(Campaign, Flag, first=False)
-        self.stands = self.table(Campaign, Flag, first=False)
-        self.won = self.table(Campaign, Flag, first=False)
-        self.counts_until = self.table(Campaign, Voter, Time, first=0)
-        self.kept_until = self.table(Campaign, Time, first=0)  # The kept lease, or a deadline that a program has.
-
-        # A host.
-        self.uses = self.table(Voter, List, first=FIRST_LIST)
-        self.newest = self.table(Voter, List, first=FIRST_LIST)  # `coming_list_`, or else the list in use.
-        self.floor = self.table(Voter, Term, first=0)
-        self.disk_list = self.table(Voter, List, first=FIRST_LIST)
-        self.disk_floor = self.table(Voter, Term, first=0)
-        self.floor_to_show = self.table(Voter, Term, first=0)
-        self.owes_grant = self.table(Campaign, Voter, Flag, first=False)
-        self.voted = self.table(Campaign, Voter, Flag, first=False)
-        self.vote_holds = self.table(Campaign, Voter, Flag, first=False)  # Its promises have had no gap since the vote.
-        self.promised_until = self.table(Campaign, Voter, Time, first=0)
-        self.has_heard = self.table(Voter, Voter, Flag, first=False)
-        self.last = self.table(Voter, Voter, Beat)
-        self.highest_ceiling = self.table(Voter, Term, first=0)
-        self.is_waiting = self.table(Voter, Flag, first=False)  # `settled_from_` is not `never`.
-        self.settled_from = self.table(Voter, Time)
-
-        # History, which only the invariant and the theorems read.
-        self.made = self.table(List, Flag, first=False)
-        self.maker = self.table(List, Campaign)
-        self.base = self.table(List, first=FIRST_LIST)  # The last list from which a step was taken.
-        self.retired_by = self.table(List, Quorum)
-        self.settled_by = self.table(Voter, Quorum)
-        self.bound_until = self.table(Voter, List, Time, first=0)  # By promises under this list or an older one.
-        self.won_at = self.table(Campaign, Time)
-        self.won_by = self.table(Campaign, Quorum)
-        self.kept_by = self.table(Campaign, Quorum)
-        self.kept_under = self.table(Campaign, List)
-
+from logic import ALL, Flag, Step, Table, Time, larger
+from quorums import Quorum, Voter, member, overlap
+from voters.state import (FIRST_LIST, OF_VOTERS, Beat, Campaign, List, Lists, Number, Promise, Term, are_near, author,
+                          began_under, carries, ceiling, election, end, first_number, given_under, giver, host,
+                          is_majority, is_vote, longest, number, number_limit, repeats, says_intact, sent_at,
+                          shown_floor, shows, taker, term, voters)
 
 # --- The theorems ---
 
@@ -130,8 +50,8 @@ def sizes(n: Number, m: Number, q: Number, r: Number) -> Flag:
 
 
 def assume(s: Lists) -> None:
-    s.need(number(FIRST_LIST) == 1, carries(FIRST_LIST) == 0, Not(is_just_made(FIRST_LIST)))
-    s.need(s.every(Campaign, lambda c: And(1 < first_number(c), first_number(c) + 2 <= number_limit(c))))
+    s.need(number(FIRST_LIST) == 1, carries(FIRST_LIST) == 0)
+    s.need(s.every(Campaign, lambda c: And(1 < first_number(c), first_number(c) < number_limit(c))))
     s.need(s.every(Campaign, lambda c: s.every(Campaign, lambda d: Implies(
         term(c) < term(d), number_limit(c) <= first_number(d)))))
     if s.cast is None:  # A story spells its sets out.
@@ -147,6 +67,7 @@ def assume(s: Lists) -> None:
 def campaign(s: Lists, c: Campaign) -> None:
     """A host asks for votes. `Election::campaign`, `Election::next_term`"""
     s.need(Not(s.begun[c]), began_under(c) == s.uses[host(c)])
+    s.rule("6.2 new state", Not(s.is_new[host(c)]))
     s.rule("14.5 above the floor", term(c) > s.floor[host(c)])
     s.begun[c] = True
     s.stands[c] = True
@@ -194,6 +115,8 @@ def stop(s: Lists, c: Campaign, t: Time) -> None:
 def judge(s: Lists, v: Voter, c: Campaign) -> None:
     """A request names no list, so the voter goes by the candidate's last heartbeat. `Voter::judge`"""
     s.need(s.begun[c], s.has_heard[v, host(c)])
+    s.need(Implies(s.stands[c], is_of_this_disk(s, s.last[v, host(c)])))  # Given: it is of the candidate's life (8.1).
+    s.rule("6.2 new state", Not(s.is_new[v]))
     s.rule("14.2 no vote", shows(s.last[v, host(c)]) == s.uses[v])
     s.owes_grant[c, v] = True
 
@@ -212,6 +135,7 @@ def grant(s: Lists, v: Voter, c: Campaign, p: Promise) -> None:
 def support(s: Lists, v: Voter, c: Campaign, p: Promise) -> None:
     """A heartbeat shows support, with or without a vote before it. `Election::view`, `Liveness::acks`"""
     s.need(s.begun[c], Not(is_vote(p)))
+    s.rule("5.3 new state", Not(s.is_new[v]))
     # Given: a vote that counts excludes a lower claim (3.1, 5.3).
     s.need(s.every(Campaign, lambda d: Implies(And(are_rivals(c, d), vote_counts(s, d, v)), term(d) <= term(c))))
     s.vote_holds[c, v] = And(s.vote_holds[c, v], binds(s, c, v))
@@ -221,9 +145,12 @@ def support(s: Lists, v: Voter, c: Campaign, p: Promise) -> None:
 def publish(s: Lists, v: Voter, h: Beat) -> None:
     """A host sends a heartbeat. `Node::heartbeat_without_list`"""
     s.need(author(h) == v, sent_at(h) == s.now, shows(h) == s.uses[v], shown_floor(h) >= s.floor_to_show[v])
-    # Given: the ceiling covers each vote (S7), and `longest` each promise, also of earlier lives (4.1).
-    s.need(s.every(Campaign, lambda c: Implies(s.voted[c, v], term(c) <= ceiling(h))))
-    s.need(longest(h) >= 0, s.bound_until[v, s.uses[v]] <= s.now + longest(h))
+    s.need(longest(h) >= 0)
+    with s.when(says_intact(h)):
+        s.need(Not(s.is_new[v]))
+        # Given: the ceiling covers each vote (S7), and `longest` each promise, also of earlier lives (4.1).
+        s.need(s.every(Campaign, lambda c: Implies(s.voted[c, v], term(c) <= ceiling(h))))
+        s.need(s.bound_until[v, s.uses[v]] <= s.now + longest(h))
     s.published[h] = True
 
 
@@ -232,7 +159,8 @@ def hear(s: Lists, v: Voter, h: Beat) -> None:
     s.need(s.published[h])
     s.has_heard[v, author(h)] = True
     s.last[v, author(h)] = h
-    with s.when(shows(h) == s.uses[v]):
+    s.is_last_believed[v, author(h)] = is_believed = shows(h) == s.uses[v]
+    with s.when(is_believed):
         s.highest_ceiling[v] = larger(s.highest_ceiling[v], ceiling(h))
 
 
@@ -278,6 +206,44 @@ def restart(s: Lists, v: Voter) -> None:
     s.highest_ceiling[v] = 0
 
 
+# --- The steps of a host with an empty disk ---
+
+
+def wipe(s: Lists, v: Voter) -> None:
+    """A host starts with an empty disk, as an added or a replaced voter. It has forgotten its promises and votes, but
+    others still count on them, so they stay in the state. FIRST_LIST stands for the list of its file. `Host::Host`"""
+    s.disk_list[v] = FIRST_LIST
+    s.disk_floor[v] = 0
+    restart(s, v)
+    s.is_new[v] = True
+    s.has_waited[v] = False
+    s.wiped_at[v] = s.now
+
+
+def end_quarantine(s: Lists, v: Voter) -> None:
+    """The host has waited long enough, if `lease` changes only as 6.3 allows. `Recovery::end_quarantine`"""
+    s.need(s.is_new[v], Not(s.has_waited[v]))
+    s.rule("6.3 outlast the promises", s.every(Campaign, lambda c: s.promised_until[c, v] <= s.now))
+    s.has_waited[v] = True
+    s.waited_at[v] = s.now
+    s.horizon[v] = number(s.awaited[()])
+
+
+def end_new_state(s: Lists, v: Voter, q: Quorum, floor: Term) -> None:
+    """The host goes by the last heartbeats of q. Its floor stands for the votes that it covers, and the other votes are
+    forgotten. `Recovery::hears_majority`, `Recovery::floor_for_end`, `Node::recover`"""
+    s.need(s.has_waited[v], floor >= s.floor[v], s.all_of(q, lambda w: s.has_heard[v, w]))
+    s.rule("6.4 majority", is_majority(q, voters(s.uses[v])))
+    s.rule("6.4 after the quarantine", s.all_of(q, lambda w: sent_at(s.last[v, w]) > s.waited_at[v]))  # By an echo.
+    s.rule("6.4 intact", s.all_of(q, lambda w: says_intact(s.last[v, w])))
+    s.rule("6.4 believed", s.all_of(q, lambda w: s.is_last_believed[v, w]))
+    s.rule("6.5 floor", floor >= s.highest_ceiling[v])
+    s.floor[v] = s.disk_floor[v] = floor
+    s.is_new[v] = s.has_waited[v] = s.vote_holds[ALL, v] = False
+    voted = s.voted
+    s.voted = Table(s, lambda c, w: And(voted[c, w], Or(w != v, term(c) <= floor)))
+
+
 # --- The steps of a leader of `_voters` ---
 
 
@@ -285,8 +251,8 @@ def say_again(s: Lists, c: Campaign, new: List, q: Quorum) -> None:
     """The first list of a term, or a repetition. The proof needs no wait and no ceiling here. `Node::say_list_again`"""
     old = need_to_lead(s, c, q)
     is_first = number(old) < first_number(c)
-    s.need(Or(is_first, is_just_made(old)), number(new) == If(is_first, first_number(c), number(old) + 1))
-    s.need(voters(new) == voters(old), is_just_made(new) == And(is_first, is_just_made(old)))
+    s.need(voters(new) == voters(old), number(new) == If(is_first, first_number(c), number(old) + 1))
+    s.need(If(is_first, fits_its_term(c, new), repeats(new) < repeats(old)))  # A term has 1000 numbers.
     make(s, c, new)
 
 
@@ -297,9 +263,16 @@ def begin_wait(s: Lists, c: Campaign, shown: Quorum, t: Time, q: Quorum) -> None
     s.need(Not(s.is_waiting[v]), s.all_of(shown, lambda w: And(s.has_heard[v, w], shows(s.last[v, w]) == old)))
     s.rule("14.4 majority", is_majority(shown, voters(old)))
     s.rule("14.4 longest promise", s.all_of(shown, lambda w: t >= s.now + longest(s.last[v, w])))
+    s.rule("14.4 intact", s.all_of(shown, lambda w: says_intact(s.last[v, w])))
+    # A link ends before the promise of its ack does (2.4, 2.6), and so before the quarantine of an empty disk (6.3).
+    s.rule("14.4 linked", s.all_of(shown, lambda w: is_recent(s, s.last[v, w])))
     s.is_waiting[v] = True
     s.settled_from[v] = t
     s.settled_by[v] = shown
+    pledged, shut_by, awaited = s.pledged, s.shut_by, s.awaited[()]
+    s.pledged = Table(s, lambda w: If(member(w, shown), larger(pledged[w], number(old)), pledged[w]))
+    s.shut_by = Table(s, lambda x: If(number(x) >= number(awaited), shown, shut_by[x]))
+    s.awaited[()] = If(number(old) > number(awaited), old, awaited)
 
 
 def take_step(s: Lists, c: Campaign, new: List, q: Quorum) -> None:
@@ -307,8 +280,8 @@ def take_step(s: Lists, c: Campaign, new: List, q: Quorum) -> None:
     `Node::take_step`"""
     v, old = host(c), need_to_lead(s, c, q)
     s.rule("14.4 own number first", number(old) >= first_number(c))
-    s.need(s.is_waiting[v], s.now >= s.settled_from[v], number(new) == number(old) + 1, is_just_made(new))
-    s.rule("14.4 numbers of its term", number(old) + 2 < number_limit(c))
+    s.need(s.is_waiting[v], s.now >= s.settled_from[v], number(new) == number(old) + 1)
+    s.rule("14.4 numbers of its term", fits_its_term(c, new))
     s.rule("14.4 one voter", are_near(voters(old), voters(new)))
     s.rule("14.5 highest term", carries(new) >= s.highest_ceiling[v])
     make(s, c, new)
@@ -318,7 +291,7 @@ def take_step(s: Lists, c: Campaign, new: List, q: Quorum) -> None:
 
 
 STEPS: list[Step] = [campaign, count, win, keep, stop, judge, grant, support, publish, hear, take, write, go_by,
-                     restart, say_again, begin_wait, take_step]
+                     restart, wipe, end_quarantine, end_new_state, say_again, begin_wait, take_step]
 
 # --- What the steps share ---
 
@@ -341,6 +314,19 @@ def vote_counts(s: Lists, c: Campaign, v: Voter) -> Flag:
     return And(is_candidate(s, c), s.vote_holds[c, v], binds(s, c, v))
 
 
+def is_of_this_disk(s: Lists, h: Beat) -> Flag:
+    return sent_at(h) > s.wiped_at[author(h)]
+
+
+def is_recent(s: Lists, h: Beat) -> Flag:
+    """Its sender may have lost its disk since, but then it is still in quarantine."""
+    return sent_at(h) > s.waited_at[author(h)]
+
+
+def fits_its_term(c: Campaign, x: List) -> Flag:
+    return number(x) + repeats(x) < number_limit(c)
+
+
 def bind(s: Lists, v: Voter, c: Campaign, t: Time) -> None:
     s.promised_until[c, v] = larger(s.promised_until[c, v], t)
     before, used = s.bound_until, number(s.uses[v])
@@ -360,7 +346,7 @@ def need_to_lead(s: Lists, c: Campaign, q: Quorum) -> List:
 
 
 def make(s: Lists, c: Campaign, new: List) -> None:
-    s.need(carries(new) >= s.floor[host(c)])
+    s.need(carries(new) >= s.floor[host(c)], repeats(new) >= 0)
     s.newest[host(c)] = new
     s.floor[host(c)] = carries(new)
     s.made[new] = True
