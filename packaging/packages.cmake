@@ -25,6 +25,12 @@ set(CPACK_DEBIAN_HOST_PACKAGE_DEPENDS "systemd-standalone-sysusers | systemd")  
 set(CPACK_DEBIAN_HOST_PACKAGE_SUGGESTS "python3")  # For the scripts that test a mesh.
 set(CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA conffiles postinst prerm postrm triggers)
 list(TRANSFORM CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA PREPEND ${PROJECT_SOURCE_DIR}/packaging/debian/)
+set(preinst ${PROJECT_BINARY_DIR}/generated/preinst)
+file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/generated)
+execute_process(COMMAND sh packaging/standalone.sh packaging/debian/preinst WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
+                OUTPUT_FILE ${preinst} COMMAND_ERROR_IS_FATAL ANY)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS packaging/debian/preinst packaging/old_daemons.sh)
+list(APPEND CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA ${preinst})
 set(CPACK_DEBIAN_HOST_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libbellwether-dev)

@@ -28,7 +28,9 @@ add_programs() {
     for program in "$work"/programs/bin/bellwether*; do
         "$RELEASE_CPU-linux-gnu-strip" -o "$folder/${program##*/}" "$program"
     done
-    cp packaging/completion.bash packaging/static/install.sh "$folder"
+    cp packaging/completion.bash "$folder"
+    packaging/standalone.sh packaging/static/install.sh >"$folder/install.sh"
+    chmod +x "$folder/install.sh"
     mkdir "$folder/systemd"
     cp -r packaging/{*.service,*.target,*.sysusers,drop-ins,needrestart.conf,restarts.sh} "$folder/systemd"
 }

@@ -7,7 +7,7 @@ usage() {
 Usage: sudo ./install.sh [--remove] [/FOLDER]
 
 Installs the programs, their systemd units and the manual, and restarts the nodes that run in these units. A node
-on which a scheduled job runs is not restarted.
+on which a scheduled job runs is not restarted. Changes nothing while the mesh runs a daemon that is too old.
 
   /FOLDER   takes the programs; default: /usr/bin. For /opt/bin, the manual goes to /opt/share
   --remove  stops the units, and removes what was installed. /etc/bellwether, the state and the users stay
@@ -44,6 +44,8 @@ programs='bellwether bellwetherd bellwether-observe'
 unit_names='bellwetherd@.service bellwether-run@.service bellwether.target'
 # Of two units with one name, systemd takes the first.
 unit_folders='/etc/systemd/system /run/systemd/system /usr/local/lib/systemd/system /usr/lib/systemd/system'
+
+. packaging/old_daemons.sh
 
 systemd_runs() { [ -d /run/systemd/system ]; }
 
@@ -98,15 +100,6 @@ refuse_other_installations() {
             [ ! -f "$file" ] || is_new "$file" $program ||
                 refuse "a shell finds" "$file" "If that is no installation, take its folder out of PATH."
         done
-    done
-}
-
-# Prints the pids of the processes that run this program, but for those in containers.
-processes_of() {
-    for process in /proc/[0-9]*; do
-        { read -r name <"$process/comm"; } 2>/dev/null || continue
-        # shellcheck disable=SC3013 # Every sh on Linux has -ef.
-        if [ "$name" = "$1" ] && [ "$process/root" -ef / ]; then echo "${process#/proc/}"; fi
     done
 }
 
@@ -180,6 +173,7 @@ install_all() {
     version=$(./bellwether --version) || fail "the programs do not run here: is this archive for $(uname -m)?"
     refuse_debian_package
     refuse_other_installations
+    refuse_old_daemons
     install_programs
     if command -v systemd-sysusers >/dev/null; then
         install_service
