@@ -7,6 +7,7 @@ from pathlib import Path
 
 import harness
 from harness.older_kernel import AFTER_5_0, without_calls_from
+from harness.places import RELEASES
 
 HERE = Path(__file__).parent
 OLD_GLIBC = harness.BIN.with_name("old-glibc") / "x86_64-conda-linux-gnu/sysroot"
@@ -52,7 +53,7 @@ class Roots(harness.TestCase):
         add_busybox(root)
         shutil.copytree(OLD_GLIBC / "lib64", root / "lib64", symlinks=True)
         self.assertTrue((root / "lib64/libnss_compat-2.17.so").exists())
-        earlier.bin = harness.release("903320c")
+        earlier.bin = harness.release(RELEASES[-1])
         (earlier.home / "hosts").write_text(hosts_file)
         earlier.confine("unshare", "--mount", "sh", "-c", 'mount --bind hosts /etc/hosts && exec "$@"', "-")
 

@@ -12,7 +12,7 @@ Builds the archives, and runs these steps, or all:
 
   contents  the programs are static and hardened, and the archive names all that is linked in
   uses      the uses of the README, with the static programs
-  roots     one mesh of nodes in an empty root, a busybox root, a root with glibc 2.17, and of 0.2.0
+  roots     one mesh of nodes in an empty root, a busybox root, a root with glibc 2.17, and of the last release
   systemd   the archive on three hosts with systemd; builds the Debian package, too
   arm64     a job through a kill, on Debian's arm64 kernel under qemu-system; needs a quiet host
   cost      memory beside etcd, failover and idle time beside the package; needs a quiet host
@@ -46,7 +46,7 @@ check_uses() {
 check_contents() { python tests/release/contents_test.py Amd64; }
 
 check_roots() {
-    tests/support/build_releases.sh "$BELLWETHER_RELEASES" 903320c
+    tests/support/build_releases.sh "$BELLWETHER_RELEASES" "$(tail -n 1 tests/support/releases.txt)"
     [[ -d $work/old-glibc ]] ||
         micromamba create --quiet --yes -p "$work/old-glibc" -c conda-forge sysroot_linux-64=2.17
     python tests/release/roots_test.py

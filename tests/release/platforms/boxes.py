@@ -10,6 +10,7 @@ from itertools import pairwise
 from pathlib import Path
 
 import harness
+from harness.places import RELEASES
 
 LAB = Path(os.environ["BELLWETHER_LAB"])
 SHARE = LAB / "share"
@@ -28,6 +29,10 @@ def printed(pages, words):
     blocks = re.findall(r"(?ms)^```\w*\n(.*?)^```", text)
     (block,) = [each for each in blocks if words in each]
     return block
+
+
+def of_last_release(path: str) -> str:
+    return harness.run("git", "-C", harness.ROOT, "show", f"{RELEASES[-1]}:{path}").out
 
 
 def patient(commands):

@@ -1,12 +1,12 @@
 """Builds the images as docs/containers.md says, and saves them in /share/images.tar for the other boxes."""
 
+import re
+
 import boxes
-import harness
 
 DAEMON, WEB = f"bellwether:{boxes.VERSION}", f"bellwether-web:{boxes.VERSION}"
 CONSUMER = f"bellwether-consumer:{boxes.VERSION}"
-DOWNGRADE = ("USER root\nRUN --mount=type=bind,source=old.deb,target=/old.deb apt-get update && "
-             "apt-get install --yes --no-install-recommends --allow-downgrades /old.deb")
+COPY_LAST = "COPY --from=bellwether:last /usr/bin/bellwether /usr/bin/"
 # Later releases of the service.
 RELEASES = {"good": "exec /job.sh /web.py", "ends": "exit 1", "hangs": "exec sleep infinity"}
 
@@ -29,11 +29,13 @@ class Images(boxes.TestCase):
             box.sh(printed("container/Dockerfile"))
         build_web, build_consumer = printed("container/web").splitlines()
         box.sh(build_consumer)
+        if boxes.PLATFORMS & {"compose", "kubernetes", "deployment"}:
+            self.build_last_release(box)
         if "deployment" in boxes.PLATFORMS:
             self.derive("bellwether-consumer:orders", CONSUMER,
                         "RUN apt-get update && apt-get install --yes --no-install-recommends postgresql-client",
                         "COPY tests/release/platforms/consumer.sh /usr/local/bin/consumer")
-            self.build_last_release(box)
+            self.derive("bellwether-consumer:last", "bellwether-consumer:orders", COPY_LAST)
         if boxes.PLATFORMS & {"compose", "kubernetes"}:
             self.build_services(box, build_web)
         # Docker and containerd take a short name for one of these.
@@ -51,8 +53,6 @@ class Images(boxes.TestCase):
         box.sh("""cd "$(mktemp -d)"; tar -xf /share/old.tar.gz --strip-components 1
             docker build -f packaging/container/archive.Dockerfile -t bellwether:last .""")
         self.names.add("bellwether:last")
-        self.derive("bellwether-consumer:last", "bellwether-consumer:orders",
-                    "COPY --from=bellwether:last /usr/bin/bellwether /usr/bin/")
 
     def build_services(self, box, build_web):
         self.derive("python:3.12-slim", "debian:12-slim", "RUN apt-get update && apt-get install --yes "
@@ -67,11 +67,9 @@ class Images(boxes.TestCase):
                     "COPY web /usr/local/bin/")
         for tag, service in RELEASES.items():
             self.derive(f"bellwether-web:{tag}", WEB, f"RUN sed -i 's|^exec.*|{service}|' /usr/local/bin/web")
-        if (boxes.SHARE / "old.deb").exists():
-            self.build_dockerfile_of_0_2_0(box)
-            box.sh("cp /share/old.deb .")
-            self.derive("bellwether:old", DAEMON, DOWNGRADE, "USER bellwether")
-            self.derive("bellwether-web:old", WEB, DOWNGRADE)
+        self.derive("bellwether:old", DAEMON, COPY_LAST, "COPY --from=bellwether:last /usr/bin/bellwetherd /usr/bin/")
+        self.derive("bellwether-web:old", WEB, COPY_LAST)
+        self.build_dockerfile_of_last_release(box)
 
     def lead_on_a_laptop(self, box):
         program = "import bellwether\nwith bellwether.lead('jobs', timeout=30) as lead: print('token', lead.token)"
@@ -80,8 +78,8 @@ class Images(boxes.TestCase):
                 --volume /srv/client/python:/python --workdir /python --env PROGRAM="{program}" laptop \\
                 sh -c 'bellwetherd --dev & python -c "$PROGRAM"'"""))
 
-    def build_dockerfile_of_0_2_0(self, box):
-        file = harness.run("git", "-C", harness.ROOT, "show", "903320c:packaging/container/web/Dockerfile").out
-        (boxes.SHARE / "Dockerfile").write_text(file.replace("bellwether:0.2.0", DAEMON))
+    def build_dockerfile_of_last_release(self, box):
+        file = boxes.of_last_release("packaging/container/web/Dockerfile")
+        (boxes.SHARE / "Dockerfile").write_text(re.sub(r"bellwether:[\d.]+", DAEMON, file))
         box.sh("docker build -t earlier -f /share/Dockerfile packaging/container/web")
         self.assertIn(boxes.VERSION, box.sh("docker run --rm --network none earlier bellwether --version"))

@@ -72,13 +72,12 @@ class Compose(boxes.TestCase):
     def test_an_upgrade(self):
         self.tag(boxes.VERSION, "new")
         self.tag("old", boxes.VERSION)
-        self.host.sh("sed -i /^required/d web/election.toml")
         self.install()
-        self.assertNotIn(boxes.VERSION, self.versions())
+        self.assert_all_run("old")
         with self.step("the upgrade"):
             self.tag("new", boxes.VERSION)
-            self.host.sh(printed("--force-recreate").replace("status --wait 2m", "forecast"))  # docs/older-versions.md
-        self.assertEqual(self.versions().count(boxes.VERSION), 6)
+            self.host.sh(printed("--force-recreate"))
+        self.assert_all_run("new")
 
     def install(self, commands=None):
         self.host.sh(commands or printed("KEY_OWNER"))
@@ -99,8 +98,13 @@ class Compose(boxes.TestCase):
         for name in "docker.io/library/bellwether", "docker.io/library/bellwether-web":
             self.host.sh(f"docker tag {name}:{source} {name}:{target}")
 
-    def versions(self):
-        return self.host.sh("for each in {,web-}{a,b,c}; do docker compose exec $each bellwether --version; done")
+    def assert_all_run(self, tag):
+        """By checksum, because the version stays that of the last release until the next one is cut."""
+        wanted = self.host.sh("docker run --rm --network none --entrypoint sha256sum "
+                              f"docker.io/library/bellwether:{tag} /usr/bin/bellwether").split()[0]
+        sums = self.host.sh("for each in {,web-}{a,b,c}; do "
+                            "docker compose exec $each sha256sum /usr/bin/bellwether; done")
+        self.assertEqual(sums.count(wanted), 6, sums)
 
     def start_again(self, node):
         self.host.sh("docker compose --profile web start")

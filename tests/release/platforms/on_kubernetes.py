@@ -73,22 +73,14 @@ class Kubernetes(Cluster):
             self.node.until(f"kubectl get pdb/{name} --output jsonpath={{.status.expectedPods}} | grep -x 3")
 
     def test_an_upgrade(self):
-        manifest = harness.run("git", "-C", harness.ROOT, "show", "2b569dc:packaging/container/kubernetes.yaml").out
-        (boxes.SHARE / "old.yaml").write_text(manifest)
-        job = {"name": "web", "image": "bellwether-web:old",
-               "volumeMounts": [JOURNAL, {"name": "run", "mountPath": "/run/bellwether"}]}
-        self.node.sh(f"""apt install /share/old.deb
-            {printed("cat settings.toml").splitlines()[0]}
-            bellwether keygen --mesh mesh.toml
-            kubectl create configmap bellwether --from-file=mesh.toml
-            kubectl create secret generic bellwether-keys --from-file=keys
-            cd "$(mktemp -d)"; cp /share/old.yaml .
-            echo '{patch(job, {"name": "bellwetherd", "image": "bellwether:old"})}' >job.json
-            echo '{{resources: [old.yaml], patches: [{{path: job.json}}]}}' >kustomization.yaml
-            kubectl apply -k .""")
+        self.node.sh("""mkdir /tmp/old /tmp/new; cp kustomization.yaml statefulset.yaml network-policy.yaml /tmp/new
+            tar -C /tmp/old -xf /share/old.tar.gz --strip-components 1; /tmp/old/install.sh
+            cp /tmp/old/packaging/container/kubernetes/{statefulset.yaml,network-policy.yaml,settings.toml} .
+            sed -i 's/newTag: [^}]*/newTag: old/' kustomization.yaml\n""" + printed("cat settings.toml"))
         self.until_well(voters=3)
+        self.assertEqual(self.tags(), ["old"] * 3)
         with self.step("the upgrade"):
-            self.node.sh(f"grep -Ev '^(names|required)' settings.toml >>mesh.toml; kubectl apply -k .; {ROLLOUT}")
+            self.node.sh(f"cp /tmp/new/* .; kubectl apply -k .; {ROLLOUT}")
         self.until_well(voters=3)
         self.assertNotIn(":old", self.node.sh("kubectl get pods --output yaml"))
 

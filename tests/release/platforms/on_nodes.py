@@ -17,10 +17,7 @@ class Nodes(boxes.TestCase):
                                 logs="tail /k/*.log; timeout 10 kubectl get events,pods --output wide")
         self.sh = self.cluster.sh
         self.sh("/srv/tests/release/platforms/three_nodes.sh\n" + UNPACK + printed("cat settings.toml"))
-        old = harness.run("git", "-C", harness.ROOT, "show", "a1c7d34f:packaging/container/kubernetes/deployment.yaml")
-        (boxes.SHARE / "old.yaml").write_text(old.out)
-        self.check_server_side_upgrade()
-        self.check_upgrade_from_fixed_replicas()
+        self.check_upgrade_keeps_replicas()
         self.check_bad_release_after_scaling()
         self.check_drain()
         self.check_scaling_to_zero()
@@ -42,17 +39,10 @@ class Nodes(boxes.TestCase):
     def nodes_of_voters(self):
         return self.pods("bellwether", ".spec.nodeName")
 
-    def check_server_side_upgrade(self):
-        apply = "kubectl apply --server-side -f"
-        self.sh(f"{apply} /share/old.yaml; sed 's/^  strategy:/  replicas: 2\\n&/' deployment.yaml | {apply} -")
-        self.assertEqual(self.replicas(), 2)
-        self.sh(f"{apply} deployment.yaml")  # The docs warn of this.
-        self.assertEqual(self.replicas(), 1)
-        self.sh("kubectl delete --cascade=foreground -f deployment.yaml")
-
-    def check_upgrade_from_fixed_replicas(self):
+    def check_upgrade_keeps_replicas(self):
+        (boxes.SHARE / "old.yaml").write_text(boxes.of_last_release("packaging/container/kubernetes/deployment.yaml"))
         self.sh("kubectl apply -f /share/old.yaml; kubectl scale deployment/consumer --replicas 3")
-        self.sh(boxes.printed("older-versions.md", "set-last-applied") + APPLY + AWAIT_CONSUMERS)
+        self.sh(APPLY + AWAIT_CONSUMERS)
         self.assertEqual(self.replicas(), 3)
 
     def check_bad_release_after_scaling(self):

@@ -2,7 +2,7 @@
 
 import boxes
 import harness
-from hosts import ADDRESSES, LOGS, RESTART_JOBS, Hosts, printed
+from hosts import ADDRESSES, LOGS, RESTART_JOBS, Hosts, daemon_pid, printed
 
 
 class Systemd(Hosts):
@@ -42,16 +42,14 @@ class Systemd(Hosts):
     def test_an_upgrade(self):
         hosts = self.install("apt install /share/old.deb")
         for host in hosts:
-            host.sh("systemd-run --unit old --property KillMode=mixed "
-                    "bellwether run --election indexer --restart -- /srv/indexer")
-            self.assertIn("Permission denied", host.sh("runuser -u member -- bellwether status", status=4))
+            host.sh(printed("--now bellwether-run@"))
         with self.step("the upgrade"):
             for host in hosts:
-                host.sh(printed("apt install") + RESTART_JOBS)
+                before = daemon_pid(host)
+                # apt may skip it, because the version stays that of the last release until the next one is cut.
+                host.sh("dpkg --install /share/new.deb\n" + RESTART_JOBS)
+                self.assertNotEqual(daemon_pid(host), before)
                 self.check_access(host)
-        with self.step("the job moves to the new unit"):
-            for host in hosts:
-                host.sh(printed("--now bellwether-run@") + "systemctl stop old")
 
     def boot_from_image(self, addresses):
         image = self.box("image", "systemd")

@@ -11,8 +11,7 @@ from hosts import ADDRESSES, CONFIG, LOGS, RESTART_JOBS, Hosts, printed
 
 INSTALL_OLD = "mkdir -p old; tar -C old -xf /share/old.tar.gz; old/*/install.sh\n"
 INSTALL_NEW = "cp build/archives/* .\n" + printed("sha256sum")
-# The archive of 0.6.0 has no drop-ins.
-ENABLE_WORKER = printed("enable bellwetherd@worker").replace("/usr/share/bellwether", "packaging/drop-ins")
+ENABLE_WORKER = printed("enable bellwetherd@worker")
 WORKERS = {"spot-1": "192.0.2.11", "spot-2": "192.0.2.12"}
 SLOTS = boxes.SHARE / "slots"
 SHARDS = [boxes.SHARE / f"journal{shard}" for shard in range(6)]

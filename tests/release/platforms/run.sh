@@ -12,7 +12,7 @@ Usage: tests/release/platforms/run.sh [OPTIONS] [archive] [upgrade] [systemd] [r
   --archive FILE      test this archive; default: build one with tools/release.sh
   --package FILE      test this package; default: build one with tools/package.sh, if a platform needs it
   --old-archive FILE  upgrade from this archive, and go back to it; default: build that of the last release
-  --old-package FILE  upgrade from this package; default: build that of 2b569dc
+  --old-package FILE  upgrade from this package; default: build that of the last release
   --lab DIR           keep the Debian root in this directory for the next run, and the logs
 
 Runs the commands of the manual on these platforms, or on all:
@@ -70,19 +70,20 @@ for program in "${lent[@]}"; do
     command -v "$program" >/dev/null || fail "$program is missing: --help says how to get it from conda-forge"
 done
 
-# earlier COMMIT SCRIPT: runs that script of an earlier release, and prints the paths of what it has built.
-earlier() {
-    local folder=$root/build/earlier/$1
+# of_last_release SCRIPT: runs that script of the last release, and prints the paths of what it has built.
+of_last_release() {
+    local folder=$root/build/earlier/$last_release
     [[ -d $folder ]] || git clone --quiet --no-checkout "$root" "$folder"
-    git -C "$folder" checkout --quiet --detach "$1" && "$folder/$2" | sed "s|^|$folder/|"
+    git -C "$folder" checkout --quiet --detach "$last_release" && "$folder/$1" | sed "s|^|$folder/|"
 }
 
 [[ $package || ! ${platforms[*]} =~ archive|systemd|restarts|compose|kubernetes ]] ||
     package=$root/$("$root/tools/package.sh" | grep /bellwether_)
 [[ $archive ]] || archive=$root/$("$root/tools/release.sh")
-[[ $old_archive || ! ${platforms[*]} =~ upgrade|deployment ]] || old_archive=$(earlier "$last_release" tools/release.sh)
-[[ $old_package || ! ${platforms[*]} =~ systemd|compose|kubernetes ]] ||
-    old_package=$(earlier 2b569dc tools/package.sh | grep /bellwether_)
+[[ $old_archive || ! ${platforms[*]} =~ upgrade|compose|kubernetes|deployment ]] ||
+    old_archive=$(of_last_release tools/release.sh)
+[[ $old_package || ! ${platforms[*]} =~ systemd ]] ||
+    old_package=$(of_last_release tools/package.sh | grep /bellwether_)
 
 # Runs a command in a PID namespace, so that all its processes end with this script, even after SIGKILL.
 confined() {
