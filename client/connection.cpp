@@ -38,7 +38,7 @@ std::optional<protocol::Frame> Connection::receive() {
     if (!receive_part(socket_, part)) return std::nullopt;
     const bool had_lost_frame = std::exchange(has_lost_frame_, true);  // It stays so after an exception.
     if (part.more()) {
-        // A daemon up to 0.10.0 that lacks memory for our frame sends the next one for any client in its place.
+        // An answer has one part. Anything else was not meant for this client.
         while (part.more() && receive_part(socket_, part)) {
         }
         return std::nullopt;

@@ -125,7 +125,7 @@ public:
     // and hands over if it leads and another host is eligible.
     void report(protocol::Condition condition);
 
-    // Asks for another priority from now on, which also ends Campaign::stands_back. Daemons up to 0.3.0 ignore it.
+    // Asks for another priority from now on, which also ends Campaign::stands_back.
     void change_priority(protocol::Priority priority);
 
     // True after resign() or a final refusal: no more events will come.

@@ -133,7 +133,8 @@ groups:
         expr: |
           group by (job, code) (bellwether_finding{code=~"voters_differ|settings_differ|job_schedules_differ|shard_counts_differ"}
             or bellwether_finding{code=~"clone|old_state|file_lacks_voters|restart_needed|reload_refused|slow_network"}
-            or bellwether_finding{code=~"name_misspelt|voter_lacks_workers|worker_key_refused|table_without_room"})
+            or bellwether_finding{code=~"name_misspelt|voter_lacks_workers|worker_key_refused|table_without_room"}
+            or bellwether_finding{code=~"version_too_old|worker_too_old"})
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -197,6 +197,7 @@ void NodeStation::add_connections_to(protocol::Status& status) const {
             peer.hindrance = safety->hindrance;
             peer.link_fault = safety->fault;
             peer.is_unreachable = safety->is_unreachable;
+            peer.version = safety->old_version.value_or(peer.version);
             blame_link_if_heard(status, peer);
         }
     }

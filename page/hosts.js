@@ -144,6 +144,7 @@ function waitingWorkers({ workers }, { ready_workers: count = 0 }) {
 function stateOf(host, status, isHeard, now, shards) {
   const led = status.elections.filter(({ leader }) => leader === host.name).map(({ name }) => name);
   const bad = (text) => ({ text, isWell: false });
+  if (host.link_fault === 'too_old') return bad('is too old');
   if (host.heard_ago_ms === null) return bad('was never heard');
   if (!isHeard) return bad(`silent since ${moment((now - host.heard_ago_ms) * millisecond).slice(0, 16)}`);
   if (host.other_mesh) return bad('is of another mesh');

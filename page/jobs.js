@@ -29,7 +29,7 @@ function votersThatJobsNeed(status) {
   const canWrite = ({ troubles = [] }) => !troubles.some(({ code }) => code === 'disk_full' || code === 'disk_fails');
   const writers = [{ ...status, name: status.node }, ...status.peers.filter(isUp)]
     .filter((host) => host.voter && (host.votes || !host.new_state) && canWrite(host))
-    .map(({ name, unix_s: time }) => ({ name, time: time || status.unix_s }));  // An old daemon tells no time.
+    .map(({ name, unix_s: time }) => ({ name, time: time || status.unix_s }));  // 0 until that peer has answered.
   const hasMajority = (voters) => voters.some((witness) =>
     voters.filter(({ time }) => Math.abs(time - witness.time) <= clockTolerance).length >= status.quorum);
   if (!hasMajority(writers)) return null;

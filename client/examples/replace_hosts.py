@@ -48,8 +48,8 @@ def status_of(host: str) -> Any:
 
 
 def seconds_to_stop(status: Any) -> float:
-    """How long the slowest work may take to stop. A daemon of 0.4.0 knows only the time in its file."""
-    return max((election.get("handover_time_ms", election["handover_timeout_ms"]) / 1000
+    """How long the slowest work may take to stop."""
+    return max((election["handover_time_ms"] / 1000
                 for election in status["elections"] if election["candidate"] == "session"), default=0.0)
 
 

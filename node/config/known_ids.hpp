@@ -21,7 +21,7 @@ struct KnownIds {
 
     // Knows nothing if there is no such file, and skips lines that it does not understand. Throws ReadError.
     [[nodiscard]] static KnownIds read(const std::filesystem::path& state);
-    // The own id, which is all that earlier versions read and write, and then a line for each node.
+    // The own id, and then a line for each node. A stored file may end after the own id.
     [[nodiscard]] std::string text() const;
 
     void learn(const Config& config, const NodeConfig& self);

@@ -177,7 +177,7 @@ AccountFile::Page AccountFile::page(NodeId node, std::uint64_t after) {
     std::size_t size = 0;
     while (rows.next()) {
         auto accounts = protocol::decode_accounts(rows.bytes(0));
-        // Measured as it will be sent, because an older version has stored fewer fields.
+        // Measured as it will be sent, because a stored account may have fewer fields.
         if (accounts) size += protocol::encode(*accounts).size();
         if (size > room) {
             page.has_more = true;

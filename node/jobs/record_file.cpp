@@ -23,7 +23,7 @@ constexpr const char* record_table = R"(
         PRIMARY KEY (node, incarnation, number)) WITHOUT ROWID;
 )";
 
-// Older versions would take a mark for a run, and do not read this table.
+// A file may lack this table: it is added when the file is opened.
 constexpr const char* mark_table = R"(
     CREATE TABLE IF NOT EXISTS marks (
         node INTEGER, incarnation INTEGER, number INTEGER, record BLOB NOT NULL,

@@ -1,5 +1,5 @@
-// The records of scheduled jobs on disk. They have a file of their own, which older versions leave alone, and which is
-// created with the first record. One thread at a time.
+// The records of scheduled jobs on disk. They have a file of their own, which is created with the first record. One
+// thread at a time.
 #pragma once
 
 #include <filesystem>

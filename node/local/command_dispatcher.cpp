@@ -31,7 +31,6 @@ std::optional<CommandKind> kind_of(std::string_view type) {
     return std::nullopt;
 }
 
-// These have types of their own, because a daemon of 0.4.0 ignores the target of a drain, and would drain itself.
 bool is_for_worker(const ControlRequest& request) { return request.type.ends_with("_worker"); }
 
 // A pause lasts until the operator ends it, and so does a drain, up to the maximum. The other commands expire sooner.

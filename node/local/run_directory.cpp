@@ -105,8 +105,7 @@ void make_all_of(const std::filesystem::path& path, bool for_others) {
     make_parents(cluster, for_others);
     for (const auto& each : {base, std::filesystem::canonical(base), cluster}) refuse_if_of_another(each);
     refuse_if_link(cluster);
-    // The directory of the node decides which users get in. Version 0.1.0 made this one 0700, and it outlasts a
-// restart.
+    // The directory of the node decides which users get in. This one outlasts a restart, and may be found as 0700.
     if (const struct stat found = look_at(cluster); found.st_uid == geteuid() && S_ISDIR(found.st_mode)) {
         set_mode(cluster, (found.st_mode & ALLPERMS) | 0055U);
     }

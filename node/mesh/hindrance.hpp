@@ -27,4 +27,7 @@ struct Hindrance {
 // Explains that the name leads to this host itself; empty if it does not, or is no name.
 [[nodiscard]] std::string misdirection_of(const std::string& name, const std::string& address);
 
+// The connection is up, and the daemon there is not heard (15.3).
+[[nodiscard]] Hindrance hindrance_of_old_version();
+
 }  // namespace bellwether::node

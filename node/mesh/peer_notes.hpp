@@ -1,8 +1,8 @@
 // What nodes tell each other for people: their settings, where those differ, and that two daemons run as one node.
 //
 // Each node asks each peer every few seconds. The questions travel as requests for metadata of an even version, which
-// no metadata has, so nodes of the first release only answer that they do not know it. A node that is asked in the name
-// of another one by two daemons in turn tells both, and shows it in its own status.
+// no metadata has. A node that is asked in the name of another one by two daemons in turn tells both, and shows it in
+// its own status.
 #pragma once
 
 #include <cstdint>

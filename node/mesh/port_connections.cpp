@@ -1,5 +1,7 @@
 #include "node/mesh/port_connections.hpp"
 
+#include <set>
+
 #include "node/guard/connection_ends.hpp"
 #include "node/guard/curve.hpp"
 
@@ -34,6 +36,14 @@ std::string_view PortConnections::key_of(std::uint32_t id) const {
 }
 
 // The limiter may learn of a connection only after its first message, so it is told after each answer.
+std::vector<std::string> PortConnections::old_workers() const {
+    std::set<std::string> workers;
+    for (const auto& [id, connection] : connections_) {
+        if (!connection.old_worker.empty()) workers.insert(connection.old_worker);
+    }
+    return {workers.begin(), workers.end()};
+}
+
 void PortConnections::note_admission(std::uint32_t id, bool is_admitted) {
     const PortConnection& connection = connections_.at(id);
     if (!connection.life) return;

@@ -31,6 +31,7 @@ struct PortConnection {
     bool awaits_answer = false;  // To a heartbeat.
     std::size_t silent_looks = 0;
     std::string key{};  // That it has shown.
+    std::string old_worker{};  // Its name and version, if that is too old.
 };
 
 // A connection is known by its routing id.
@@ -44,6 +45,7 @@ public:
     [[nodiscard]] std::string address_of(std::uint32_t id) const;  // "" if it is not known.
     [[nodiscard]] std::string_view key_of(std::uint32_t id) const;  // Likewise.
     [[nodiscard]] std::size_t size() const { return connections_.size(); }
+    [[nodiscard]] std::vector<std::string> old_workers() const;  // Sorted, and each once.
 
     // The core has answered a heartbeat of this known connection.
     void note_admission(std::uint32_t id, bool is_admitted);

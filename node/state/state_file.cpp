@@ -55,9 +55,8 @@ bool touch(const fs::path& file) {
     return bool{Descriptor{::open(file.c_str(), O_CREAT | O_WRONLY | O_CLOEXEC, 0600)}};
 }
 
-// The identity of the mesh is SQLite's application id. Earlier releases take another table or column for damage, and
-// do not read this field; unlike a second file, it changes in one transaction with the list. Its last byte is a
-// checksum.
+// The identity of the mesh is SQLite's application id. Format 1 has no column for it; and unlike a second file, this
+// field changes in one transaction with the list. Its last byte is a checksum.
 std::int32_t application_id_of(protocol::MeshId mesh) {
     const std::uint32_t id = mesh.value;
     return static_cast<std::int32_t>((id << 8U) | ((id ^ (id >> 8U) ^ (id >> 16U)) & 0xffU));

@@ -29,8 +29,7 @@ public:
     // The record on disk; nothing before the first write.
     [[nodiscard]] const std::optional<protocol::Durable>& content() const { return content_; }
 
-    // Durable::drained. Not in the tables, because the first release takes any change of them for damage; so it also
-    // outlasts a damaged file.
+    // Durable::drained. It is a file of its own, so it outlasts damage to the tables.
     [[nodiscard]] bool is_drained() const { return is_drained_; }
 
     // Writes the rows that have changed in one transaction, which is on disk when this returns. A record without

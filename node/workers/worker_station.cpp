@@ -151,6 +151,7 @@ void WorkerStation::add_connections_to(protocol::Status& status) const {
         peer.security = dialer_.is_open(peer.id) ? "curve" : "none";
         peer.hindrance = std::move(obstacle.text);
         peer.link_fault = obstacle.fault;
+        peer.version = obstacle.old_version.value_or(peer.version);
         blame_link_if_heard(status, peer);
     }
 }

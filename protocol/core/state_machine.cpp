@@ -7,9 +7,9 @@
 
 namespace bellwether::protocol {
 
-// NOLINTNEXTLINE(performance-unnecessary-value-param): the signature is that of an installed header.
-StateMachine::StateMachine(Setup setup, Durable stored, Time now, LastTokens last_tokens, const LastCounts& last_counts)
-    : node_(std::make_unique<Node>(std::move(setup), std::move(stored), now, std::move(last_tokens), last_counts)) {}
+StateMachine::StateMachine(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens,
+                           const LastCounts& last_counts)
+    : node_(std::make_unique<Node>(setup, stored, now, std::move(last_tokens), last_counts)) {}
 StateMachine::~StateMachine() = default;
 StateMachine::StateMachine(StateMachine&&) noexcept = default;
 StateMachine::StateMachine(const StateMachine& other) : node_(std::make_unique<Node>(*other.node_)) {}

@@ -20,7 +20,7 @@ class StateMachine {
 public:
     // `stored` is what is on disk at this moment: this life's incarnation is already in it, and where the state did
     // not exist before, `new_state`. `now` is when the lock on the state was taken: the quarantine runs from it.
-    StateMachine(Setup setup, Durable stored, Time now, LastTokens last_tokens = {},
+    StateMachine(const Setup& setup, const Durable& stored, Time now, LastTokens last_tokens = {},
                  const LastCounts& last_counts = {});
     ~StateMachine();
     StateMachine(StateMachine&&) noexcept;

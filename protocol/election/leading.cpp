@@ -81,7 +81,7 @@ void Election::drive_leading(Leader& leader) {
         }
         leader.handover = HandOver{.reason = Reason::no_quorum, .phase = HandOver::Phase::expiring};
     }
-    // Older nodes and clients refuse a reason that they do not know, and this one also stops a scheduled job.
+    // 0.14.0 refuses a reason that it does not know, and this one also stops a scheduled job.
     if (host_.stands_aside() && !leader.handover) {
         leader.handover = HandOver{.reason = Reason::no_quorum, .phase = HandOver::Phase::expiring};
     }

@@ -70,6 +70,7 @@ void look_at_worker(Findings& found, const Status& status) {
     look_at_own_work(found, status);
     look_at_timing(found, status);
     look_at_shard_counts(found, status);
+    look_at_versions(found, status);
 }
 
 }  // namespace
@@ -178,6 +179,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     look_at_waits(found, status);
     look_at_shares(found, status);
     look_at_heartbeat(found, status);
+    look_at_versions(found, status);
     return worst_first(std::move(found));
 }
 

@@ -37,7 +37,7 @@ struct Finding {
     std::string remedy;    // What to do; "" if nothing needs to be done.
     std::string host{};    // Only where that host may tell the same with more details.
     std::vector<ElectionName> elections{};
-    std::string election{};  // For an alert to name. Codes of 0.2.0 have none, so their metrics keep their labels.
+    std::string election{};  // For an alert to name. Only some codes have one, as docs/alerts.md says.
 
     // The rest is for for_people().
     std::string voter{};  // Findings of one code that differ only in this are told once,

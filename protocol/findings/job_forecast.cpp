@@ -45,7 +45,7 @@ JobVoters job_voters(const Status& status) {
         } else if (std::ranges::count(report.troubles, "disk_fails", &Trouble::code) > 0) {
             found.troubles.push_back("the disk of " + name + " cannot be written");
         } else {
-            found.writers.push_back({name, unix_s == 0 ? status.unix_s : unix_s});  // An old daemon tells no time.
+            found.writers.push_back({name, unix_s == 0 ? status.unix_s : unix_s});  // 0 until a peer has answered.
         }
     };
     if (status.voter && !status.new_state) add(status.name, status.report, status.unix_s);

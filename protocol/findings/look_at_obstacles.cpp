@@ -71,7 +71,7 @@ Finding failing_work(const Status& status, const WorkerObstacle& obstacle) {
     }
     if (losses.size() != 1) return finding;
     const Loss& loss = *losses.front();
-    if (loss.failure == session::Failure::none && !loss.hosts.empty() && std::ranges::all_of(loss.hosts, is_failing)) {
+    if (loss.failure == session::Failure::none && std::ranges::all_of(loss.hosts, is_failing)) {
         finding.sentence += ": " + failure_text(loss.hosts.front(), loss.failure, loss.exit_status);
         finding.stops = finding.elections;
     }

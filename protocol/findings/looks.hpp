@@ -48,6 +48,9 @@ void look_at_voters(Findings& found, const Status& status);
 void look_at_peers(Findings& found, const Status& status);
 void look_at_self(Findings& found, const Status& status);
 
+// look_at_versions.cpp: peers that are too old. Call it last, because it corrects the findings that follow from that.
+void look_at_versions(Findings& found, const Status& status);
+
 // look_at_silence.cpp: voters and workers that are silent while their lease runs.
 void look_at_silence(Findings& found, const Status& status);
 

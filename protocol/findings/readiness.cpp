@@ -57,6 +57,7 @@ std::string why_it_withholds(const Status& status, NodeId voter) {
 
 // As that voter would say it itself, as far as the heartbeats tell.
 std::string why_peer_is_not_ready(const Status& status, const PeerStatus& peer) {
+    if (peer.is_too_old()) return "its version is too old";
     if (!status.hears(peer)) return status.name + " does not hear it";
     if (peer.leaving) return "it is shutting down";
     if (peer.is_silent) return "it has been silent for " + text(*peer.heard_ago);

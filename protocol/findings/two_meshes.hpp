@@ -8,7 +8,7 @@
 
 namespace bellwether::protocol {
 
-// This node stands aside, and so do the other voters of its mesh. One with an older file or version would not.
+// This node stands aside, and so do the other voters of its mesh. One with an older file would not.
 [[nodiscard]] bool whole_side_stands_aside(const Status& status);
 
 // Nothing if the node hears no peer of another mesh.

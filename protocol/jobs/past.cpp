@@ -42,16 +42,16 @@ bool is_of_same_schedule(const Slot& one, const Slot& other) {
 
 }  // namespace
 
-// 19.13. Older versions record no beginning of a run, and drop the runs before it without a mark.
+// 19.13. Before a stored run that has no beginning, other runs may have been dropped without a mark.
 TimeOfDay Past::known_since() const {
     TimeOfDay oldest{max_unix_time};
-    TimeOfDay of_older_version{};
+    TimeOfDay without_beginning{};
     for (const Record* record : records) {
         if (!record->is_declaration()) oldest = std::min(oldest, record->slot.begin);
         if (record->is_run() && record->began == TimeOfDay{})
-            of_older_version = std::max(of_older_version, record->slot.begin);
+            without_beginning = std::max(without_beginning, record->slot.begin);
     }
-    return std::max({oldest, of_older_version, dropped_until});
+    return std::max({oldest, without_beginning, dropped_until});
 }
 
 bool Past::is_overdue_in(const Slot& slot) const {

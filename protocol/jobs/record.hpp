@@ -29,7 +29,7 @@ enum class Stage : std::uint8_t {
     ended,
 };
 
-// 0.2.0 neither writes nor keeps these, so a copy of a record may come without them.
+// A stored copy of a record may lack these.
 struct Details {
     std::uint32_t command{};  // A digest; 0: not known.
     // Of a claim: 0 for the first run of its slot, and one more for each repetition. Of a note: the last round then.
@@ -72,9 +72,9 @@ struct Record {
     TimeOfDay since{};  // When it reached this stage, by the clock of its host.
     std::uint8_t exit_status{};
     Details details{};
-    std::string worker{};  // The name of its host, if that is a worker. 0.4.0 passes the record on without it.
+    std::string worker{};  // The name of its host, if that is a worker. A stored copy may lack it.
     Mark mark{};
-    TimeOfDay began{};  // Of a claim: when its job started, or else when it was made. 0.4.0 neither sets nor keeps it.
+    TimeOfDay began{};  // Of a claim: when its job started, or else when it was made. A stored copy may lack it.
 
     [[nodiscard]] bool is_mark() const { return mark.kind != MarkKind::none; }
     [[nodiscard]] bool is_open_pause() const { return mark.kind == MarkKind::pause && stage < Stage::ended; }
@@ -96,7 +96,7 @@ inline constexpr std::size_t records_per_page = 200;
 // Nothing if the bytes are not a page of valid records.
 [[nodiscard]] std::optional<std::vector<Record>> decode_records(std::span<const std::uint8_t> bytes);
 
-// Older versions would take a mark for a run, so marks travel in a field that those do not read.
+// On the wire, marks have a field of their own.
 struct EncodedPage {
     std::vector<std::uint8_t> records{};
     std::vector<std::uint8_t> marks{};  // Empty if there are none.

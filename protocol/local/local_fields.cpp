@@ -71,7 +71,7 @@ void write_fields(MapWriter& map, const Announcement& a, bool with_deadline) {
     if (with_deadline && a.is_leader && a.valid_until) map.field("valid_until_ns", ns_of(*a.valid_until));
     map.field("clock_ns", ns_of(a.clock));
     map.field("reason", to_string(a.reason));
-    std::vector<std::uint8_t> metadata = a.metadata;  // A leader of an older version has not mended it.
+    std::vector<std::uint8_t> metadata = a.metadata;  // It may have come from another host, which is not trusted.
     const bool has_metadata = !metadata.empty() && mend_metadata(metadata);
     map.embed("metadata", has_metadata ? std::span<const std::uint8_t>{metadata} : std::span{empty_map});
     map.field("incarnation", a.incarnation);

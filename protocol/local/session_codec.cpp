@@ -62,7 +62,6 @@ std::string read_span(const ReceivedMap& map, std::string_view key, Duration& sp
     return "";
 }
 
-// An older daemon ignores these keys, where it would take `once_per` for a call of a fresh slot.
 std::string_view period_key(const Once& once) {
     return once.makes_up ? "make_up_per" : once.again ? "again_per" : "once_per";
 }
@@ -454,10 +453,7 @@ std::optional<Heard> decode_from_node(std::span<const std::byte> frame) {
     auto message = decode_node(type, *map, static_cast<const FromNode*>(nullptr));
     if (!message) return std::nullopt;
     Heard heard{*std::move(message), incarnation};
-    if (const auto* refused = std::get_if<Refused>(&heard.message)) {
-        heard.is_final = is_final_refusal(refused->reason);
-        if (!map->read("final", heard.is_final)) return std::nullopt;
-    }
+    if (std::holds_alternative<Refused>(heard.message) && !map->read("final", heard.is_final)) return std::nullopt;
     return heard;
 }
 

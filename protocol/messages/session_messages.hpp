@@ -40,7 +40,7 @@ struct Once {
     // It runs the past slot that `time` names, if that has failed or never started. With `again`, also if its run was
     // interrupted or has no known end.
     bool makes_up{};
-    TimeForm time_form{};  // With `makes_up`. A daemon up to 0.5.0 ignores it.
+    TimeForm time_form{};  // With `makes_up`.
     friend bool operator==(const Once&, const Once&) = default;
 };
 
@@ -127,11 +127,11 @@ struct Challenge {
 struct Joined {
     std::uint64_t session{};
     std::optional<std::chrono::sys_seconds> slot{};  // Its beginning, if the campaign has `once`.
-    std::uint16_t shards{};  // As in the campaign. An older daemon ignores that, and says 0.
+    std::uint16_t shards{};  // As in the campaign.
     bool may_bundle{};  // The process may name this session in a `bundle`.
-    Duration grace{};  // As in the campaign. An older daemon ignores that, and says 0.
-    bool again{};  // As in a campaign with `makes_up`. An older daemon ignores that, and says false.
-    bool is_lock{};  // As in the campaign. An older daemon ignores that, and says false.
+    Duration grace{};  // As in the campaign.
+    bool again{};  // As in a campaign with `makes_up`.
+    bool is_lock{};  // As in the campaign.
     friend bool operator==(const Joined&, const Joined&) = default;
 };
 

@@ -37,7 +37,7 @@ public:
     [[nodiscard]] bool ok() const { return error_ == DecodeError::none; }
     [[nodiscard]] DecodeError error() const { return error_; }
     [[nodiscard]] bool at_end() const { return rest_.empty(); }
-    // Whether there is another value at this level: a field that older senders do not know.
+    // Whether there is another value at this level: a field that a sender may leave out.
     [[nodiscard]] bool has_more() const { return ok() && left_ > 0; }
     void fail(DecodeError error);
 

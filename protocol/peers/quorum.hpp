@@ -23,7 +23,7 @@ struct Membership {
     std::uint64_t generation{};
     std::uint8_t phase{};
     std::vector<std::vector<NodeId>> lists{};
-    MeshId mesh{};  // Not part of the mark: nodes of earlier releases do not know it.
+    MeshId mesh{};  // Not part of the mark, because a mesh may get its identity later (14.10).
 
     [[nodiscard]] MembershipMark mark() const;
     [[nodiscard]] bool has(NodeId node) const;

@@ -22,7 +22,6 @@ struct KnownVoter {
 };
 
 // A quarantine ends by itself within the time that an election takes; new state may stay for as long as a host is down.
-// A peer that votes may still show new state (18.2).
 bool will_vote(const PeerStatus& peer) { return (peer.votes || (peer.quarantine && !peer.new_state)) && !peer.leaving; }
 
 std::vector<KnownVoter> voters_of(const Status& status) {

@@ -40,12 +40,12 @@ struct JobStatus {
     std::string failed_slot_text{};  // Of the newest of those,
     std::string failed_host{};  // and where it ran.
     std::vector<std::string> standing_back{};  // The hosts that let others go first, because it kept failing there.
-    bool can_make_up{};  // The node and all voters are new enough for the three times above, and the three below.
+    bool can_make_up{};  // Always true in a status.
     // As the three above, if only `run --slot` with `--again` would be accepted.
     std::string again_run{};
     std::string again_missed{};
     std::string again_overdue{};
-    std::string failed_result{};  // Of the run of `failed_slot_text`, as `result`. Daemons up to 0.10.0 do not say.
+    std::string failed_result{};  // Of the run of `failed_slot_text`, as `result`.
     std::uint64_t unfinished_in_a_row{};  // Those of `failures_in_a_row` that were interrupted, or have no known end.
 
     [[nodiscard]] bool is_overdue() const { return overdue_after_s != 0 && without_success_s > overdue_after_s; }

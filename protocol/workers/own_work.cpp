@@ -110,7 +110,7 @@ void OwnWork::hear_end(Time now, Seat& seat, const WorkEnd& end) {
     if (!seat.run.end) seat.run.end = end;
     const bool is_spared = now < seat.run.spared_until;
     if (!seat.run.is_open || (end.died && is_spared)) return;
-    // A package gives no status when a service returns. One of 0.6.0 or older may give none after an error either.
+    // A package gives no status when a service returns. Without `reports_end`, an error may have none either.
     const bool has_returned = end == WorkEnd{} && seat.is_of_package && !seat.tells_late && seat.shards == 0;
     judge(now, seat, has_returned && !is_spared ? WorkEnd{.exit_status = 0} : end);
     if (is_failure(ending_of(end)) || end.late || is_spared) return;

@@ -21,7 +21,7 @@ struct Bidder {
     std::size_t room{};  // The fewer elections it stands in, the more.
     Incarnation started{};
     Duration lease{};
-    Standing standing = Standing::works;  // A worker of 0.5.0 does not say.
+    Standing standing = Standing::works;
     bool asks{};
     std::string name{};
     friend bool operator==(const Bidder&, const Bidder&) = default;

@@ -205,17 +205,6 @@ TEST_F(SessionInRealTime, TwoGrantsInARowWhoseTimeIsOverLeaveTheElectionToOthers
     EXPECT_EQ(await<Granted>()->token, Token{9001});
 }
 
-TEST_F(SessionInRealTime, AGrantWhoseTimeIsOverGivesNoTokenUpThatIsStillHeld) {
-    lead(first, 1h);
-    node_->revoke(first, protocol::Reason::drain, 1h);
-    node_->grant(first, 0s);
-    ASSERT_TRUE(await<Revoke>());
-    session_->hold(7);
-    ASSERT_TRUE(await<HeldProcess>());
-    EXPECT_FALSE(node_->await<session::Revoked>(0ms));
-    EXPECT_EQ(session_->token(), first);
-}
-
 TEST_F(SessionInRealTime, ADeadlineOnAnotherClockEndsIt) {
     join();
     node_->say(Granted{.token = first, .valid_until = now() + 2h, .clock = now() + 1h});

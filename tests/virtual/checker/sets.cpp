@@ -37,11 +37,8 @@ void Sets::granted(TrueTime now, SessionId session, const Piece& piece, const se
     changes_of_count_ += std::exchange(last_count_, piece.count).value_or(piece.count) != piece.count ? 1U : 0U;
     for (const auto& [id, other] : works_) {
         if (!clocks_are_in_bounds || other.piece.count == piece.count) continue;
-        if (other.known_since(now, piece.host)) {
-            report_("S15", named(piece) + " begins beside " + named(other.piece) + ", whose claim it has heard");
-        } else if (all_know_counts || piece.host.node == worker_id || other.piece.host.node == worker_id) {
-            report_("S15", named(piece) + " begins beside " + named(other.piece));
-        }
+        report_("S15", named(piece) + " begins beside " + named(other.piece) +
+                           (other.known_since(now, piece.host) ? ", whose claim it has heard" : ""));
     }
 }
 

@@ -43,8 +43,6 @@ public:
 
     // Off where a run breaks the bound on clock rates. S15 needs it, as S2 does.
     bool clocks_are_in_bounds = true;
-    // Off where a voter is of an older version. A worker has its majority among the others, so it needs no excuse.
-    bool all_know_counts = true;
 
     void granted(TrueTime now, SessionId session, const Piece& piece, const session::Granted& told);
     void extended(TrueTime now, SessionId session, Time valid_until);

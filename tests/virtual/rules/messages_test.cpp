@@ -2,6 +2,7 @@
 // protocol_page_candidate_test.cpp.
 #include <gtest/gtest.h>
 
+#include "protocol/base/oldest_peer.hpp"
 #include "tests/virtual/mesh/stage.hpp"
 
 namespace bellwether::tests {
@@ -227,6 +228,14 @@ TEST(WhatTravels, OnlyTheNewestIncarnationOfAPeerIsRead) {
     of_the_dead.elections[0].term = {6};
     stage.hear(2, of_the_dead);
     EXPECT_EQ(stage.bound_to(), nobody);
+}
+
+// 15.3. The sockets ask this of each heartbeat, before the rules see it.
+TEST(AVersion, IsTooOldBelowTheFloorAndWithoutANumber) {
+    for (const char* version : {"", "0.2.0", "0.9.0", "0.11.9", "new", "0."})
+        EXPECT_TRUE(protocol::is_too_old(version)) << version;
+    for (const char* version : {"0.12.0", "0.14.0", "0.100.0", "1.0.0", "0.15.0-dirty"})
+        EXPECT_FALSE(protocol::is_too_old(version)) << version;
 }
 
 }  // namespace

@@ -240,6 +240,48 @@ TEST(AFirstShard, WaitsOutTheLongerLeaseOfTheLeaderOfTheWholeName) {
     EXPECT_FALSE(stage.status().find(shard)->waits_for_count);
 }
 
+// 20.2. Voters that have restarted may have forgotten that count, so the host must wait by itself.
+TEST(ASessionOfAnotherCount, WaitsOutTheLongerLeaseOfTheLeaderThatItHeard) {
+    Stage stage{{.election = {.candidate = protocol::Candidacy::session}, .more_elections = {"default-0"}}};
+    const protocol::ElectionName shard = *protocol::ElectionName::parse("default-0");
+    stage.peer(2).heartbeat.lease = 2s;
+    stage.peer(2).view.name = *protocol::ElectionName::parse("default-2");
+    stage.peer(2).view.remarks.shards = 3;
+    stage.peer(2).lead({5});
+    stage.step(protocol::SessionEvent{{1}, protocol::SessionJoin{.election = shard, .shards = 2}});
+    stage.peer(2).stop();
+    stage.elapse(1900ms);
+    EXPECT_TRUE(stage.status().find(shard)->waits_for_count) << "UNSAFE: the other count may still be worked";
+    stage.elapse(200ms);
+    EXPECT_FALSE(stage.status().find(shard)->waits_for_count);
+}
+
+// 20.2. Two counts can begin side by side if a voter restarts between its two votes.
+TEST(ALeaderOfAShard, LetsGoWhenItHearsTheClaimOfALowerCount) {
+    Cluster mesh{{.nodes = 3, .keeps_story = false}};
+    const SessionId session = mesh.campaign(1, {.election = "orders-0", .is_service = true, .shards = 3});
+    mesh.elapse_until(acts(session));
+    protocol::Heartbeat claim;
+    mesh.be_witnessed([&](const Host& host, protocol::Time, protocol::Time, const auto&, const auto& actions) {
+        for (const protocol::Action& action : actions) {
+            const auto* publish = std::get_if<protocol::Publish>(&action);
+            if (publish != nullptr && host.id().value == 2) claim = publish->heartbeat;
+        }
+    });
+    mesh.cut(1, 2);
+    mesh.elapse(100ms);
+    claim.elections.push_back({.name = *protocol::ElectionName::parse("orders-1"),
+                               .stands = protocol::Stands::leading,
+                               .term = {1},
+                               .holder = 1,
+                               .remarks = {.shards = 2}});
+    ++claim.membership.generation;  // So node 1 announces no leader that the checker does not know.
+    claim.voters.clear();
+    mesh.inject(1, {.from = {2}, .message = claim});
+    mesh.elapse(50ms);
+    EXPECT_FALSE(mesh.acts(session)) << "UNSAFE: 3 beside 2";
+}
+
 // 20.4. The leader of the whole name would count this voter for its lease, while the shard wins by its vote.
 TEST(AVoterForAShard, BindsToNoClaimOfAnotherCountForALease) {
     Stage stage{witness()};

@@ -116,8 +116,6 @@ struct Daemon {
         TrueTime until{};
     };
     std::vector<PastList> past_lists;  // By which a lease of this life may still last.
-    bool is_old = false;  // The present life is of 0.2.0.
-    unsigned old_versions = 0;  // Faults that make the next one so.
     bool booting = false;
     bool begins_anew = false;  // It is dying, and its next life begins at once.
     bool dying = false;  // In the middle of a step: the rest of its actions is not performed.

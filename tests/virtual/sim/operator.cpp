@@ -39,7 +39,7 @@ bool Operator::has_paused(const ElectionName& name) const {
 // --- Orders ---
 
 void Operator::give(const Fault& order) {
-    if (!daemon(order.a).machine || daemon(order.a).is_old) return;
+    if (!daemon(order.a).machine) return;
     order.kind == FaultKind::pause_work ? pause(order.a, order.work, order.amount, false)
                                         : resume(order.a, {order.work, order.holds});
 }
@@ -161,7 +161,7 @@ bool Operator::is_over(std::size_t number, const std::vector<NodeId>& intact) co
 
 // One order at a time, each on any voter.
 void Operator::clean_up(const std::vector<NodeId>& intact) {
-    if (intact.empty() || std::ranges::any_of(world_.daemons, &Daemon::is_old)) {
+    if (intact.empty()) {
         phase_ = Phase::given_up;
         return;
     }

@@ -36,7 +36,7 @@ private:
     enum class Phase : std::uint8_t {
         pausing,  // Once more, on the quiet mesh. That must succeed.
         resuming,
-        given_up,  // No node is intact, one is too old, or one that stays disturbed may bring a pause that failed.
+        given_up,  // No node is intact, or one that stays disturbed may bring a pause that failed.
         done,
     };
     struct Pause {

@@ -64,7 +64,6 @@ enum class FaultKind : std::uint8_t {
     // `holds`: the new line starts first, and the old one stops at the end.
     shards,
     fail_shard,   // On a, the work of the shard `rate` fails soon after each start.
-    old_version,  // The lives of a that begin meanwhile are of 0.2.0: old_version.hpp.
 };
 
 struct Fault {
@@ -193,7 +192,6 @@ struct Plan {
     [[nodiscard]] std::size_t elections_of_set() const;  // 0: no host runs it.
     [[nodiscard]] std::vector<NodeId> voters() const { return nodes.front().setup.voters(); }
     [[nodiscard]] std::size_t hosts() const { return nodes.size() + workers.size(); }
-    [[nodiscard]] bool has_old_version() const;
     // By the options, workers run the set of shards and call the job, too.
     [[nodiscard]] bool workers_take_part() const { return options.has_workers && !workers.empty(); }
     [[nodiscard]] bool is_worker(NodeId host) const { return host.value > nodes.size(); }

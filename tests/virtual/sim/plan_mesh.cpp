@@ -35,8 +35,6 @@ std::size_t Plan::elections_of_set() const {
     return most;
 }
 
-bool Plan::has_old_version() const { return std::ranges::count(faults, FaultKind::old_version, &Fault::kind) > 0; }
-
 void Plan::allow_overtime() {
     if (overtime > Duration{}) return;
     overtime = 300 * nodes.front().setup.params.lease + 60s;
@@ -56,8 +54,6 @@ Plan make_plan(const Options& options) {
     if (options.has_shards) add_shards(plan);
     if (options.has_locks) add_locks(plan);
     if (options.has_pauses) add_pauses(plan);
-    // Voters of 0.2.0 serve no workers, so those lose their majority sooner.
-    if (plan.has_old_version() && !options.story) plan.keeps_lease_from.reset();
     for (NodePlan& node : plan.nodes) node.setup.dynamic.candidate = Candidacy::session;  // As in every real node.
     return plan;
 }

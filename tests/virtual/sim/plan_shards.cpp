@@ -31,7 +31,6 @@ public:
             node.setup.dynamic = node.setup.elections.front().second;
             node.setup.dynamic.handover_timeout = handover_timeout;
             node.setup.trial = std::max<Duration>(shortest_trial, lease_);
-            if (dice_.once_in(has_workers_ ? 32 : 8)) add_old_version(node.setup.self);
             hosts_.push_back(node.setup.self);
         }
         if (has_workers_) choose_hosts();
@@ -78,7 +77,7 @@ private:
                  .a = host,
                  .rate = count});
         }
-        if (!plan_.has_old_version()) plan_.shards_rest_from = plan_.keeps_lease_from;
+        plan_.shards_rest_from = plan_.keeps_lease_from;
     }
 
     // In the end all hosts have one count, so that the shares can be judged also where faults stay.
@@ -102,13 +101,6 @@ private:
         fault.lasts = std::min(fault.lasts, begin_ + span_ - fault.at);
         plan_.faults.push_back(fault);
         if (fault.kind == FaultKind::shards) counts_[fault.a] = fault.rate;
-    }
-
-    // From the start, and for good or until it is upgraded by some restart.
-    void add_old_version(NodeId node) {
-        const Duration lasts = dice_.once_in(2) ? plan_.end.time_since_epoch() + 1s
-                                                : begin_.time_since_epoch() + dice_.between(Duration{}, span_);
-        plan_.faults.push_back({.lasts = lasts, .kind = FaultKind::old_version, .a = node});
     }
 
     // Now and then a host has another count from the start. Where the plan waits for an hour, the set is forgotten.

@@ -85,7 +85,6 @@ std::string deed(const Fault& fault) {
             return "order on " + of(fault.a) + " to resume " + (fault.holds ? "the set " : "") + fault.work.str();
         case FaultKind::shards: return new_line(fault);
         case FaultKind::fail_shard: return "shard " + std::to_string(fault.rate) + " fails on " + of(fault.a);
-        case FaultKind::old_version: return of(fault.a) + " starts as 0.2.0";
     }
     return "";
 }

@@ -334,11 +334,6 @@ void Processes::told(Daemon& daemon, const TellSession& tell) {
                                                         .generation = process->generation,
                                                         .kind = Kind::stop,
                                                         .token = revoke->token});
-    } else if (const auto* joined = std::get_if<session::Joined>(&tell.message)) {
-        if (joined->shards == process->plan.shards.value_or(0)) return;
-        world_.tell(daemon.id(), words(tell.session) + " finds its daemon too old for shards");
-        process->refused_by = daemon.life;
-        resign(*process);
     } else if (std::holds_alternative<session::Refused>(tell.message)) {
         world_.tell(daemon.id(), words(tell.session) + " is refused");
         process->has_ended = true;

@@ -60,7 +60,7 @@ public:
     void poison(NodeId node, std::uint16_t shard, bool begins);
     void break_host(NodeId node) { broken_.insert(node); }  // Each shard that starts there from now on fails.
     void repair_host(NodeId node) { broken_.erase(node); }
-    // Of its newest line. Nothing if it has none, or one that its daemon is too old for.
+    // Of its newest line. Nothing if it has none.
     [[nodiscard]] std::optional<std::uint16_t> count_on(NodeId node) const;
     // A shard works there that does not stop within `handover_timeout` when it is asked to.
     [[nodiscard]] bool has_stubborn_shard(NodeId node) const;
@@ -89,7 +89,7 @@ private:
         protocol::Token ignores{};  // The last one for which it was asked to stop in vain.
         bool is_retired = false;  // Its line has stopped.
         bool stands_back = false;
-        std::optional<std::uint32_t> refused_by{};  // This life of its daemon is too old, or an observer.
+        std::optional<std::uint32_t> refused_by{};  // This life of its daemon is an observer.
 
         [[nodiscard]] bool goes_by_dice() const { return !plan.lives && plan.fate_within > Duration{}; }
     };
@@ -129,7 +129,7 @@ private:
     [[nodiscard]] bool is_poisoned(const Process& process) const;
     void fail_soon_if_poisoned(Process& process);
     void fail(Process& process);
-    void add_words_of_line(const Process& process, protocol::SessionJoin& join) const;
+    static void add_words_of_line(const Process& process, protocol::SessionJoin& join);
     [[nodiscard]] protocol::SessionAlive sign_of_life(Process& process) const;
 
     World world_;

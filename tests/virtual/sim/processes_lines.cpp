@@ -46,8 +46,7 @@ void Processes::stop_lines(NodeId node, std::size_t kept, bool kills) {
 std::optional<std::uint16_t> Processes::count_on(NodeId node) const {
     const auto lines = lines_.find(node);
     if (lines == lines_.end() || lines->second.empty()) return std::nullopt;
-    const Process& first = processes_[lines->second.back().front()];
-    return first.plan.shards != 0 && daemon_of(first).is_old ? std::nullopt : first.plan.shards;
+    return processes_[lines->second.back().front()].plan.shards;
 }
 
 bool Processes::has_stubborn_shard(NodeId node) const {
@@ -86,10 +85,8 @@ void Processes::fail(Process& process) {
     resign(process, 1);
 }
 
-// A daemon of 0.2.0 ignores these words.
-void Processes::add_words_of_line(const Process& process, SessionJoin& join) const {
+void Processes::add_words_of_line(const Process& process, SessionJoin& join) {
     if (process.stands_back) join.priority = Priority{1};
-    if (daemon_of(process).is_old) return;
     join.is_service = true;
     join.shards = *process.plan.shards;
     join.stands_back = process.stands_back;

@@ -60,7 +60,6 @@ constexpr Word fault_words[] = {
     {"roll", FaultKind::roll, Whom::one, "amount", "power"},
     {"shards", FaultKind::shards, Whom::one, "count", "power holds"},
     {"fail_shard", FaultKind::fail_shard, Whom::one, "shard", ""},
-    {"old_version", FaultKind::old_version, Whom::one, "", ""},
 };
 
 const Word& fault_word(StoryLine& line) {

@@ -49,7 +49,7 @@ void check_fault_of_worker(const StoryLine& line, const Plan& plan, const Fault&
     static constexpr FaultKind of_nodes[] = {FaultKind::slow_disk,    FaultKind::stall_disk, FaultKind::fail_disk,
                                              FaultKind::wipe,         FaultKind::restore,    FaultKind::refuse,
                                              FaultKind::reconfigure,  FaultKind::new_voters, FaultKind::reprioritise,
-                                             FaultKind::worker_limit, FaultKind::roll,       FaultKind::old_version};
+                                             FaultKind::worker_limit, FaultKind::roll};
     if (plan.is_about_workers(fault) && std::ranges::count(of_nodes, fault.kind) > 0) {
         line.refuse("this fault is for nodes, and names a worker");
     }

@@ -69,7 +69,7 @@ private:
     [[nodiscard]] bool is_refused(NodeId from, const protocol::Send& send) const;
 
     // world_heartbeats.cpp: between nodes.
-    void publish(Daemon& daemon, protocol::Heartbeat heartbeat);
+    void publish(Daemon& daemon, const protocol::Heartbeat& heartbeat);
     void check_shown(const Daemon& daemon, const protocol::Heartbeat& heartbeat);
     void send_last_heartbeat(Daemon& daemon);
     void welcome_subscriber(Daemon& daemon);

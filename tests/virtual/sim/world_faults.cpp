@@ -96,7 +96,6 @@ void World::inflict(const Fault& fault) {
         case FaultKind::resume_work: return operator_.give(fault);
         case FaultKind::shards:
         case FaultKind::fail_shard: return touch_line(fault, true);
-        case FaultKind::old_version: ++daemon(fault.a).old_versions; return;
     }
 }
 
@@ -144,7 +143,6 @@ void World::lift(const Fault& fault) {
         case FaultKind::worker_limit: return touch_limit(fault, false);
         case FaultKind::shards:
         case FaultKind::fail_shard: return touch_line(fault, false);
-        case FaultKind::old_version: --daemon.old_versions; return;
         case FaultKind::shut_down:
             end_process(daemon, true);  // Whoever waits for it loses patience.
             return boot(daemon);

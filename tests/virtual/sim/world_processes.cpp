@@ -41,7 +41,6 @@ void World::boot(Daemon& daemon) {
 }
 
 void World::start_node(Daemon& daemon) {
-    daemon.is_old = daemon.old_versions > 0;
     read_limit(daemon);
     Durable& disk = daemon.disk.content;
     const bool was_no_voter = disk.membership.lists.empty();

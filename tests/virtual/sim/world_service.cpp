@@ -28,10 +28,10 @@ bool World::reaches(const Daemon& worker, const Daemon& voter) const {
         const auto is_one_of_them = [&](NodeId host) { return host == worker.id() || host == voter.id(); };
         const bool stays = fault.end() > now_ && is_inflicted(fault);
         const bool is_order = fault.kind == FaultKind::pause_work || fault.kind == FaultKind::resume_work;
-        if (!stays || is_order || (fault.is_about_shards() && fault.kind != FaultKind::old_version)) return false;
+        if (!stays || is_order || fault.is_about_shards()) return false;
         return is_one_of_them(fault.a) && (!is_of_one_link(fault) || is_one_of_them(fault.b));
     };
-    return !voter.is_old && std::ranges::none_of(plan_.faults, is_in_the_way);
+    return std::ranges::none_of(plan_.faults, is_in_the_way);
 }
 
 bool World::reaches_majority(const Daemon& worker) const {
@@ -61,7 +61,7 @@ void World::expect_service(Duration campaign, bool is_slow) {
     const Setup& setup = daemons_.front().setup;
     const std::vector<NodeId> voters = setup.voters();
     Expectation expectation{.since = now_, .terms_at_most = 100, .until = plan_.end};
-    const bool do_all_know = plan_.clocks_in_bounds && !plan_.expectation.knowing.empty() && sets_.all_know_counts;
+    const bool do_all_know = plan_.clocks_in_bounds && !plan_.expectation.knowing.empty();
     if (do_all_know) expectation.knowing = plan_.expectation.knowing;
     bool can_any_lead = false;
     bool may_lose_majority = false;  // A worker may lead by a voter that comes and goes.
@@ -84,8 +84,7 @@ void World::expect_service(Duration campaign, bool is_slow) {
         plan_.expectation.leader_within + 2300ms + setup.dynamic.handover_timeout + 6 * lease + campaign;
     expectation.favourite_within = 24h;
     expectation.known_within = 60ms + lease / 2 + 8 * plan_.wires.delay + 4 * plan_.wires.jitter;
-    const bool may_be_unaware = std::ranges::any_of(nodes(), &Daemon::is_old);  // It hands over to no worker.
-    if (!plan_.service_has_priorities && !is_slow && !may_lose_majority && !may_be_unaware) {
+    if (!plan_.service_has_priorities && !is_slow && !may_lose_majority) {
         expectation.favourites = {worker_id};
         expectation.steady_after = expectation.leader_within + lease;
         if (setup.dynamic.preempt) {

@@ -98,8 +98,7 @@ void World::ask_for_rest() {
     const auto [count, owners] = sets_.owners(now_);
     const bool do_nodes_keep_shards = !daemons_.front().setup.dynamic.preempt &&
                                       !std::ranges::all_of(owners, [&](NodeId host) { return plan_.is_worker(host); });
-    const bool has_old_node = std::ranges::any_of(nodes(), &Daemon::is_old);
-    const bool is_promised = expects_owners_ && !has_old_node && !plan_.has_random_advice;
+    const bool is_promised = expects_owners_ && !plan_.has_random_advice;
     if (is_promised && (!count || now_ < last_change_of_lines() + patience_of_shards)) return;
     const Shares::Goal goal = goal_of_workers("the last fault");
     const bool is_asked = is_promised && !do_nodes_keep_shards && count != 0 && !goal.sharing.empty();

@@ -127,7 +127,7 @@ void World::touch_limit(const Fault& fault, bool begins) {
 
 void World::read_limit(Daemon& node) const {
     const std::size_t usual = plan_.nodes[node.id().value - 1U].setup.max_workers;
-    node.setup.max_workers = node.is_old ? 0 : node.worker_limits.empty() ? usual : *node.worker_limits.begin();
+    node.setup.max_workers = node.worker_limits.empty() ? usual : *node.worker_limits.begin();
 }
 
 // --- What the checker cannot see, as it knows lives and not hosts ---

@@ -22,7 +22,7 @@ using RunsOfJobs = std::map<std::string, RunsOfTerm>;
 
 RunsOfTerm all_runs_of(const protocol::ElectionName& job, const Source& source) {
     RunsOfTerm runs;
-    const Json list = ask_runs(source, job, answer_timeout).value_or(Json::object());
+    const Json list = ask_runs(source, job, answer_timeout);
     for (const Json& run : list_of(list, "runs")) {
         const protocol::Term term = protocol::term_of({number_of(run, "token")});
         if (term != protocol::Term{}) runs.emplace(term.value, run);

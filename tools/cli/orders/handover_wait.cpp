@@ -43,7 +43,7 @@ std::set<std::string> elections_of_worker(const std::filesystem::path& run_dir, 
     return names;
 }
 
-// Only a transfer and the drain of a worker go to another host. A daemon of 0.4.0 knows no time but handover_timeout.
+// Only a transfer and the drain of a worker go to another host.
 AwaitedWork awaited_work(const std::filesystem::path& run_dir, const protocol::ControlRequest& request) {
     const auto answer = read_status(run_dir, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
@@ -64,7 +64,7 @@ AwaitedWork awaited_work(const std::filesystem::path& run_dir, const protocol::C
         if (election.candidate != protocol::Candidacy::session) continue;
         names.push_back(election.name);
         host = of_worker.empty() ? leader : request.target;
-        work.longest = std::max({work.longest, election.handover_timeout, election.handover_time});
+        work.longest = std::max(work.longest, election.handover_time);
     }
     if (!names.empty()) work.label = status.label_of(names) + " on " + host;
     return work;

@@ -30,7 +30,6 @@ node::Descriptor lock_directory_of(const std::filesystem::path& file) {
     return directory;
 }
 
-// A comment and not a key, because older daemons refuse keys that they do not know.
 std::string note_of_removal(const node::NodeConfig& gone) {
     return "# id = " + std::to_string(gone.id.value) + " belonged to " + gone.name +
            ". Keep this line, so that `bellwether member add` does not use the id again.";

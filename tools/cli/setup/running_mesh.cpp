@@ -43,8 +43,8 @@ std::optional<node::PresentMesh> running_mesh(const node::Config& read, const st
         const auto answer = read_status(directory, answer_timeout);
         const auto* reply = std::get_if<StatusReply>(&answer);
         if (reply == nullptr || reply->status.cluster != read.cluster) continue;
-        node::PresentMesh mesh = mesh_in(reply->status, read);
-        if (!mesh.voters.empty()) return mesh;  // Older versions do not tell them.
+        if (reply->status.voter_list.empty()) continue;  // A worker that no voter has answered yet.
+        return mesh_in(reply->status, read);
     }
     return std::nullopt;
 }

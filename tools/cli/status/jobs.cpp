@@ -64,13 +64,10 @@ protocol::ElectionName job_named(const std::string& name, const protocol::Status
 }
 
 void print_runs(const Source& source, const protocol::ElectionName& job, const JobsOptions& options) {
-    const auto reply = ask_runs(source, job, options.timeout);
-    if (!reply)
-        throw Failure{
-            exit_no, "the daemon is an older version that keeps no runs: upgrade it; " + protocol::drain_and_restart()};
-    const Json& runs = list_of(*reply, "runs");
+    const Json reply = ask_runs(source, job, options.timeout);
+    const Json& runs = list_of(reply, "runs");
     if (options.json) {
-        (void)print_value(json_line(*reply));
+        (void)print_value(json_line(reply));
     } else {
         (void)print_shown(runs.empty() ? job.str() + " has not run yet\n" : run_table(runs, Screen::of_output()));
     }

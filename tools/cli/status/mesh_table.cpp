@@ -85,8 +85,8 @@ void add_what_is_seen(Lines& lines, const Status& status) {
             line.state = {!was_heard ? "never heard" : peer.leaving ? "left" : "silent", Colour::bad};
             line.is_usual = false;
         }
-        if (peer.other_mesh || peer.rival_list) {
-            line.state = {peer.other_mesh ? "other mesh" : "rival", Colour::bad};
+        if (peer.other_mesh || peer.rival_list || peer.is_too_old()) {
+            line.state = {peer.other_mesh ? "other mesh" : peer.rival_list ? "rival" : "too old", Colour::bad};
             line.is_usual = false;
         }
         lines[peer.name] = std::move(line);

@@ -13,15 +13,14 @@
 
 namespace bellwether::cli {
 
-std::optional<Json> ask_runs(const Source& source, const protocol::ElectionName& job,
-                             std::chrono::milliseconds timeout) {
+Json ask_runs(const Source& source, const protocol::ElectionName& job, std::chrono::milliseconds timeout) {
     const auto answer = source.ask({.id = 1, .type = "runs", .election = job}, timeout);
     if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
     const auto text = protocol::to_json(std::get<protocol::Frame>(answer));
     Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);
-    if (!reply.contains("runs")) return std::nullopt;
+    if (!reply.contains("runs")) throw Failure{exit_no, "the daemon at " + source.place() + " lists no runs"};
     for (const char* key : {"v", "type", "id"}) reply.erase(key);
-    return std::make_optional<Json>(std::move(reply));
+    return reply;
 }
 
 Cell outcome_of_run(const Json& run) {

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <chrono>
-#include <optional>
 
 #include "protocol/base/types.hpp"
 #include "tools/cli/source/source.hpp"
@@ -11,9 +10,8 @@
 
 namespace bellwether::cli {
 
-// Nothing if the daemon is of a version that keeps no runs. Throws Failure if it does not answer.
-[[nodiscard]] std::optional<Json> ask_runs(const Source& source, const protocol::ElectionName& job,
-                                           std::chrono::milliseconds timeout);
+// Throws Failure if the daemon does not answer with a list.
+[[nodiscard]] Json ask_runs(const Source& source, const protocol::ElectionName& job, std::chrono::milliseconds timeout);
 
 // "succeeded", "failed (3): out of memory", "not called, nor in the next 2 slots"
 [[nodiscard]] Cell outcome_of_run(const Json& run);

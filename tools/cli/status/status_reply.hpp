@@ -28,7 +28,7 @@ struct StatusReply {
     [[nodiscard]] Json json() const;
 };
 
-// With `only`, the daemon leaves out all that is of other elections than this one and `default`, unless it is older.
+// With `only`, the daemon leaves out all that is of other elections than this one and `default`.
 [[nodiscard]] std::variant<StatusReply, client::NoReply> read_status(
     const std::filesystem::path& run_dir, std::chrono::milliseconds timeout,
     const std::optional<protocol::ElectionName>& only = {});

@@ -85,6 +85,41 @@ TEST_F(TransportInRealTime, HeartbeatsArriveInOrderAndTheNewestIsNotLost) {
     EXPECT_TRUE(std::is_sorted(heard.begin(), heard.end()));
 }
 
+// 15.3
+TEST_F(TransportInRealTime, NoMessageOfAPeerThatIsTooOldPassesAndItCountsAsARefusal) {
+    const auto first = start(one);
+    const auto second = start(two);
+    ASSERT_TRUE(request_from_two(*first, *second));
+    Heartbeat old = heartbeat_of(two);
+    old.version = "0.11.0";
+    const auto is_refusal = [](const protocol::Event& event) {
+        const auto* down = std::get_if<LinkDown>(&event);
+        return down != nullptr && down->is_refused;
+    };
+    ASSERT_TRUE(eventually([&] {
+        second->publish(old);
+        const auto events = tests::take(*first);
+        EXPECT_FALSE(find<Heartbeat>(events));
+        return std::ranges::any_of(events, is_refusal);
+    }));
+    EXPECT_EQ(first->safety_of(two)->fault, protocol::LinkFault::too_old);
+    EXPECT_EQ(first->safety_of(two)->old_version, "0.11.0");
+
+    const std::uint64_t so_far = value_of(first->counters(), "versions_refused");
+    ASSERT_TRUE(eventually([&] {
+        second->send(one, request_of(two), {});
+        second->publish(old);
+        EXPECT_FALSE(find<protocol::VoteRequest>(tests::take(*first)));
+        return value_of(first->counters(), "versions_refused") > so_far + 10;
+    }));
+
+    ASSERT_TRUE(eventually([&] {
+        second->publish(heartbeat_of(two, 2));
+        return find<Heartbeat>(tests::take(*first)).has_value();
+    }));
+    EXPECT_TRUE(request_from_two(*first, *second));
+}
+
 TEST_F(TransportInRealTime, ARequestIsAnsweredAlongItsRoute) {
     const auto first = start(one);
     const auto second = start(two);

@@ -296,7 +296,7 @@ TEST(NodeMessages, AnythingElseIsNone) {
     EXPECT_FALSE(decode_from_node(frame_of("refused", [](MapWriter& map) { map.field("incarnation", true); })));
 }
 
-TEST(SessionFrames, ARefusalIsFinalIfTheDaemonSaysSoAndTheTableDecidesForAnOlderDaemon) {
+TEST(SessionFrames, ARefusalIsFinalOnlyIfTheDaemonSaysSo) {
     const auto is_final = [](std::string_view reason, std::optional<bool> said) {
         const Frame frame = frame_of("refused", [&](MapWriter& map) {
             map.field("incarnation", life);
@@ -307,7 +307,7 @@ TEST(SessionFrames, ARefusalIsFinalIfTheDaemonSaysSoAndTheTableDecidesForAnOlder
     };
     EXPECT_TRUE(is_final("of_a_later_version", true));
     EXPECT_FALSE(is_final("observer", false));
-    EXPECT_TRUE(is_final("observer", std::nullopt));
+    EXPECT_FALSE(is_final("observer", std::nullopt));
     EXPECT_FALSE(is_final("limit", std::nullopt));
     EXPECT_FALSE(is_final("of_a_later_version", std::nullopt));
 }

@@ -78,6 +78,7 @@ TEST(ASummary, SaysHowFarAChangeOfTheVotersIs) {
               "the mesh \"demo\" is well: alpha leads, 3 of 3 voters are up, failure tolerance 1\n"
               "- the voters change:\n  adds delta\n");
     status.peers[1].name = "node 3";
+    status.peers[1].is_unlisted = true;
     EXPECT_THAT(shown(status), HasSubstr("\n- the configuration of alpha lacks voters of the mesh\n  > restore the old "
                                          "file and reload; or, if they are meant to go, write node 3 into it "
                                          "with role = \"observer\", until the change is done\n"));
