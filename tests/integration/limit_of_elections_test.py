@@ -5,10 +5,9 @@ import sqlite3
 from contextlib import closing
 
 import harness
-from harness import BIN, until
+from harness import until
 
 LIMIT = 1024
-KEEPS_IDLE_NAMES = "e3a4b995"  # 0.9.0 makes room only at the limit.
 PATIENT = '[local]\nsession_timeout = "1h"'
 MAILER = '\n[elections.mailer]\ncandidate = "session"\nrequired = true\n'
 
@@ -33,12 +32,13 @@ class FullState(harness.TestCase):
 
     def setUp(self):
         [self.a] = mesh = self.mesh("a", PATIENT, start=False)
-        self.a.bin = harness.release(KEEPS_IDLE_NAMES)
-        mesh.boot()
+        self.former = mesh.file()
         names = [f"tenant{number}" for number in range(1, LIMIT)]
+        # A node forgets idle names long before the limit, unless its file declares them.
+        mesh.give(self.former + "".join(f'\n[elections.{name}]\ncandidate = "session"' for name in names))
+        mesh.boot()
         self.token = max(take_and_release(self.a, names[first:first + 32]) for first in range(0, len(names), 32))
         self.a.stop()
-        self.a.bin, self.former = BIN, mesh.file()
 
     def follow_refusal(self, file):
         """Returns what the reload says."""
