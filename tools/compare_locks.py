@@ -130,7 +130,7 @@ def compare_shares(tool: Path, older: Path, seconds: int, report: Report) -> Non
 def main() -> int:
     parser = argument_parser(__doc__)
     parser.add_argument("--calls", type=int, default=50, help="for each figure (default 50)")
-    parser.add_argument("--older", type=Path, metavar="PATH", help="the program bellwether of 0.9.0 or later")
+    parser.add_argument("--older", type=Path, metavar="PATH", help="the program bellwether of the last release")
     parser.add_argument("--seconds", type=int, default=10, help="for each count of the turns (default 10)")
     options = parser.parse_args()
     if options.calls < 1 or not 1 <= options.seconds <= 40:

@@ -42,7 +42,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # Some stages build all releases.
+          fetch-depth: 0 # Some stages build earlier releases.
       - uses: mamba-org/setup-micromamba@v3 # Some stages take programs from conda-forge.
         with:
           init-shell: none

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from .case import TestCase
 from .node import Node
-from .places import BIN, PYTHON, ROOT, need, release
+from .places import BIN, PYTHON, need
 from .process import run
 from .waiting import now, until
 
@@ -53,17 +53,10 @@ class Entry(NamedTuple):
 
 
 class Outages:
-    """A service, a set and a scheduled job run on voters and on workers, each through `run` and through a package.
+    """A service, a set and a scheduled job run on voters and on workers, each through `run` and through a package."""
 
-    Both are of the release `clients`, if that is named.
-    """
-
-    def __init__(self, case: TestCase, network: str, clients: str = "") -> None:
+    def __init__(self, case: TestCase, network: str) -> None:
         need("nft")
-        self._programs, self._source = (release(clients), case.folder()) if clients else (BIN, ROOT)
-        if clients:
-            run("git", "archive", "-o", self._source / "tar", clients, "client/python", cwd=ROOT)
-            run("tar", "-xf", "tar", cwd=self._source)
         self.mesh = case.mesh("a b c", workers=4, lan=True, synced=False, start=False)
         text = run(BIN / "bellwether", "init", "--hosts", "localhost", "--network", network).out
         self.mesh.timing = tomllib.loads(text)["timing"]
@@ -84,10 +77,9 @@ class Outages:
         kinds = {"service": ["--restart"], "set": ["--restart", "--shards", str(SHARDS)], "job": ["--once-per", "1d"]}
         for name, options in kinds.items():
             if name != "job" or calls_job:
-                host.spawn(self._programs / "bellwether", "run", "--election", f"run-{kind}-{name}", *options, "--",
+                host.spawn(BIN / "bellwether", "run", "--election", f"run-{kind}-{name}", *options, "--",
                            "sh", "-c", SCRIPT, self._journal)
-        host.spawn(PYTHON, "-c", PROGRAM, self._journal, f"package-{kind}", SHARDS, int(calls_job),
-                   env={"PYTHONPATH": str(self._source / "client/python")})
+        host.spawn(PYTHON, "-c", PROGRAM, self._journal, f"package-{kind}", SHARDS, int(calls_job))
 
     def entries(self, since: float = 0) -> list[Entry]:
         lines = map(str.split, self._journal.read_text().split("\n")[:-1])

@@ -145,8 +145,8 @@ tests:
       - {series: 'bellwether_lacks_leader{job="demo", instance="a", election="failing-0"}', values: '1x20'}
       - {series: 'bellwether_leader_changes_total{job="demo", instance="a", election="failing-0", reason="elected"}', values: '0+1x20'}
       - {series: 'bellwether_work_fails{job="demo", instance="a", election="failing-0"}', values: '1x20'}
-      - {series: 'bellwether_is_leader{job="demo", instance="of-0.2.0", election="failing"}', values: '0x20'}
-      - {series: 'bellwether_lacks_leader{job="demo", instance="of-0.2.0", election="failing"}', values: '1x20'}
+      - {series: 'bellwether_is_leader{job="demo", instance="b", election="failing"}', values: '0x20'}
+      - {series: 'bellwether_lacks_leader{job="demo", instance="b", election="failing"}', values: '1x20'}
     promql_expr_test:
       - expr: count by (alertname, election) (ALERTS{alertstate="firing"})
         eval_time: 15m

@@ -64,11 +64,9 @@ class LocksOnWorkers(_BesideBusyLocks):
         self.replace_lost_voter("one", "two")
 
 
-class With289c299c(harness.TestCase):
-    """That release, 0.13.0, waits until each voter shows its support for a held lock. Later ones do not."""
-
+class WithTheLastRelease(harness.TestCase):
     def test_a_lost_voter_is_replaced_beside_a_service_and_a_held_lock(self):
-        old = harness.release("289c299c")
+        old = harness.release(harness.places.RELEASES[-1])
         for of_old_version in "a d", "b":
             with self.subTest(old=of_old_version):
                 a, b, c = mesh = self.mesh("a b c", lease=2, start=False)

@@ -1,12 +1,9 @@
 """`run --shards` with hundreds of processes.
 
-BELLWETHER_FAULTS=100 makes the campaign longer, and BELLWETHER_SEED=N plays other faults. BELLWETHER_OLDER=46381d2
-mixes the mesh: two voters and an observer are of that release, and one more fault upgrades them or rolls them back.
+BELLWETHER_FAULTS=100 makes the campaign longer, and BELLWETHER_SEED=N plays other faults.
 """
 
-import os
 from collections import Counter, defaultdict
-from contextlib import contextmanager
 
 import harness
 from harness import campaign, until
@@ -59,48 +56,12 @@ class _Owners(campaign.Work):
 class Campaign(_Shards):
     def test_five_hosts_share_64_shards_through_faults(self):
         self.begin("a b c d e", lan=f.has_cables(), lease=3, start=False, synced=False)
-        self.older = os.environ.get("BELLWETHER_OLDER")
-        if self.older:
-            self.boot_mixed()
-        else:
-            self.hosts.boot()
+        self.hosts.boot()
         ending = f.lose_power, f.kill_daemon, f.pause_daemon, f.cut_off, f.kill_work, f.stop_work
         campaign.Campaign(_Owners(self), [
             *f.each(*ending, of=f.the_leader, until_it_shows=True),
-            *f.each(*ending, f.drain, *[self.change_versions] * bool(self.older), of=f.a_voter) * 2,
+            *f.each(*ending, f.drain, of=f.a_voter) * 2,
             *f.each(f.cut_off, of=f.two_voters) * 2], longest=2).play(3)
-        if self.older:
-            self.ask_the_older_observer()
-
-    def boot_mixed(self):
-        watcher = self.hosts["watcher"]
-        self.changing = [watcher, *self.hosts.nodes("d e")]
-        for node in self.changing:
-            node.bin = harness.release(self.older)
-        self.hosts.give(self.hosts.file(observers=[watcher]), [*self.hosts, watcher])
-        self.hosts.boot()
-        watcher.start()
-
-    @contextmanager
-    def change_versions(self, *_):
-        for node in self.changing:
-            node.bin = harness.release(self.older) if node.bin == harness.BIN else harness.BIN
-            node.restart()
-        yield
-
-    def ask_the_older_observer(self):
-        watcher = self.hosts["watcher"]
-        if watcher.bin == harness.BIN:
-            watcher.bin = harness.release(self.older)
-            watcher.restart()
-
-        def knows_the_owners():
-            seen = {each["name"]: each.get("leader") for each in watcher.status()["elections"]}
-            return sum(seen.get(f"orders-{shard}") == host for shard, _, host, *_ in self.living()) == 64
-
-        until(knows_the_owners, "the observer knows the owner of each shard")
-        for node in self.changing:
-            self.assertNotIn("sent a frame that is refused", node.log())
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 """`run --shards` on real workers, judged by the journals of the commands.
 
-The packages take the same steps in clients_test.py, and those of 0.4.0 in packages_together_test.py.
+The packages take the same steps in clients_test.py.
 """
 
 import os
