@@ -6,17 +6,20 @@ import zipfile
 
 import harness
 from harness import ROOT, manual, run
-from harness.places import environment
+from harness.places import RELEASES, environment
 from integration.clients import java
 
 VERSION = re.search(r"bellwether VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
 COMMAND, = manual.blocks("docs/contributing.md", "sh", "A release")
 NEXT = COMMAND.split()[-1]
+STATES = "tests/integration/compatibility/states"
 # For .ci/run: it notes its stage, fails if FAILING names that, and writes what the real one would.
 STAND_IN = """#!/bin/sh -e
 echo "stage $1"
 [ "$BELLWETHER_SHIPPED" ]
 [ "$FAILING" != $1 ]
+mkdir -p build/ci/build/shipped
+ln -sfn "$PROGRAMS" build/ci/build/shipped/$(dpkg --print-architecture)
 [ $1 = files ] || exit 0
 mkdir -p build/clients build/archives build/package
 cd build
@@ -29,24 +32,31 @@ class Command(harness.TestCase):
         harness.need("git")
         self.clone = self.folder()
         run("cp", "-r", "--parents", ".gitignore", "CMakeLists.txt", "client", "docs", "packaging",
-            "tools/cut_release.sh", self.clone, cwd=ROOT)
+            "tools/cut_release.sh", "tools/lab", "tests/harness", "tests/support/releases.txt",
+            "tests/integration/compatibility/make_state.py", self.clone, cwd=ROOT)
+        (self.clone / STATES).mkdir()
         run("install", "-D", "/dev/stdin", self.clone / ".ci/run", input=STAND_IN)
-        (self.clone / "CHANGELOG.md").write_text(f"## Unreleased\n\n- A feature.\n\n## {VERSION}\n\n- An old one.\n")
-        (self.clone / "docs/older-versions.md").write_text(
-            f"### From {VERSION} or older\n\n### Back to {VERSION}\n\n### What {VERSION} lacks\n")
+        (self.clone / "CHANGELOG.md").write_text(
+            f"## Unreleased\n\n- A feature.\n\nUpgrade steps:\n\n- Operators who go back to {VERSION}: none.\n\n"
+            f"## {VERSION}\n\nAn old one.\n")
         self.sh("git init -q; git config user.name A; git config user.email a@example.org; git add .; git commit -qm a")
 
     def sh(self, script, status=0, **variables):
-        variables |= {"GIT_CONFIG_GLOBAL": "/dev/null", "GIT_CONFIG_NOSYSTEM": "1"}
-        return run("sh", "-ec", script, cwd=self.clone, status=status, env=environment() | variables).text
+        variables |= {"GIT_CONFIG_GLOBAL": "/dev/null", "GIT_CONFIG_NOSYSTEM": "1", "PROGRAMS": str(harness.BIN)}
+        return run("sh", "-ec", script, cwd=self.clone, status=status, env=environment() | variables, timeout=150).text
 
     def test_only_a_commit_that_passes_the_gate_and_the_trial_of_its_files_gets_the_tag(self):
         for stage in "gate", "files":
             self.assertIn(f"`.ci/run {stage}` has failed", self.sh(COMMAND, status=1, FAILING=stage))
             self.assertEqual(self.sh("git tag"), "")
         self.assertEqual(re.findall("stage (.*)", self.sh(COMMAND)), ["gate", "files"])
-        self.assertEqual(self.sh("git describe; git log --format=%s").splitlines(),
-                         [f"v{NEXT}", f"release: version {NEXT}", "a"])
+        self.assertEqual(self.sh("git describe HEAD~; git log --format=%s; git status --porcelain").splitlines(),
+                         [f"v{NEXT}", f"tests: {NEXT} is the last release", f"release: version {NEXT}", "a"])
+        commit = self.sh("git rev-parse HEAD~")[:8]
+        self.assertEqual(self.sh("cat tests/support/releases.txt").split(), [RELEASES[0], commit])
+        self.assertRegex(self.sh("head -n 1 CHANGELOG.md"), rf"^## {NEXT} \([\d-]+, commit {commit}\)$")
+        # The programs of the stand-in still have the present version.
+        self.assertEqual(self.sh(f"git -C {STATES} ls-files").split(), [f"{VERSION}.json", f"{VERSION}.tar.xz"])
         self.assertEqual(self.sh(f"cd build/v{NEXT}; sha256sum -c SHA256SUMS").count(": OK"), 4)
         self.assertIn("exists", self.sh(COMMAND, status=1))
 
@@ -58,7 +68,7 @@ class Command(harness.TestCase):
         for name in "CMakeLists.txt", "docs/containers.md", *manifests[1].split():
             text = (self.clone / name).read_text()
             self.assertEqual(set(re.findall(r"(?:version|bellwether).*?(\d+\.\d+\.\d+)", text)), {NEXT}, name)
-        self.assertEqual(self.sh("git diff --name-only HEAD~ docs/*versions.md client/go"), "")
+        self.assertEqual(self.sh("git diff --name-only HEAD~ docs/versions.md client/go"), "")
         self.assertIn(f"VERSION  LEADS\na     up      30        {NEXT:9}default\nb     up      20        {NEXT}\n",
                       (self.clone / "docs/operations.md").read_text())
 
@@ -66,8 +76,8 @@ class Command(harness.TestCase):
         self.sh("tools/cut_release.sh v1", status=2)
         for version in "0.0.1", VERSION:
             self.assertIn(f"above {VERSION}", self.sh(f"tools/cut_release.sh {version}", status=1))
-        self.assertIn("git status", self.sh(f"sed -i /Back/d docs/older-versions.md; {COMMAND}", status=1))
-        self.assertIn(f"Back to {VERSION}", self.sh(f"git commit -qam b; {COMMAND}", status=1))
+        self.assertIn("git status", self.sh(f"sed -i /back/d CHANGELOG.md; {COMMAND}", status=1))
+        self.assertIn(f"go back to {VERSION}", self.sh(f"git commit -qam b; {COMMAND}", status=1))
         self.assertIn("what users notice",
                       self.sh(f"sed -i /feature/d CHANGELOG.md; git commit -qam b; {COMMAND}", status=1))
         self.assertEqual(self.sh("git status --porcelain; git log -1 --format=%s"), "b")
