@@ -9,7 +9,7 @@ const path = require('node:path');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { lastHolder, nextWaiter, tellWaiters } = require('./lib/fake-locks');
 const { IS_LINUX, PORT_FILE, monotonicNs, uptimeNs } = require('./lib/platform');
-const { refusalOf } = require('./lib/refusals');
+const { FINAL_REASONS, refusalOf } = require('./lib/refusals');
 
 const LEASE = 60000;
 
@@ -38,7 +38,7 @@ class FakeNode {
     this.news = new Map(); // For each shard, and for `undefined`, the election.
     this.grants = new Map();
     this.lastToken = 1000;
-    this.lockCalls = 0;
+    this.sessions = 0;
     this.refused = ''; // For a test that waits in vain, while its program has swallowed the error.
     this.announce({ leader: null, reason: 'unknown' });
   }
@@ -69,7 +69,7 @@ class FakeNode {
 
   async lose(reason = 'unknown', text = 'this node knows no session of this connection') {
     const candidate = await this.candidate();
-    candidate.write(lineOf({ event: 'lost', reason, text }));
+    candidate.write(lineOf({ event: 'lost', reason, text, final: FINAL_REASONS.has(reason) }));
     this.drop(candidate);
   }
 
@@ -218,13 +218,13 @@ class FakeNode {
   }
 
   welcome(stream, query) {
-    if (query.lock !== '1') {
-      stream.write(lineOf({ event: 'joined', secret: 'fake', slot: query.time && Number(query.time) }));
-      return;
-    }
-    // With `unused`, a call that has given up is gone before the next grant().
-    Object.assign(stream, { lock: stream.path.slice('/lead/'.length), secret: `lock-${++this.lockCalls}` });
-    stream.write(lineOf({ event: 'joined', secret: stream.secret, lock: true, unused: true }));
+    const isLock = query.lock === '1';
+    stream.secret = `fake-${++this.sessions}`;
+    if (isLock) stream.lock = stream.path.slice('/lead/'.length);
+    stream.write(lineOf({
+      event: 'joined', secret: stream.secret, unused: true, slot: query.time && Number(query.time),
+      shards: query.shards && stream.shards, lock: isLock || undefined,
+    }));
     this.tellWaiters();
   }
 
@@ -238,15 +238,11 @@ class FakeNode {
   }
 
   // Takes `started` and `stopped`. Without a token, a process gives up all its shards.
-  hear(target, { token, status, failure, secret }) {
-    if (secret.startsWith('lock-')) {
-      const call = [...this.candidates].find((each) => each.secret === secret);
-      if (call && call.token) return this.hear(target, { token: call.token, status, failure, secret: 'fake' });
-      if (call) this.drop(call);
-      return Boolean(call);
-    }
+  hear(target, { token, status, failure, secret, unused }) {
+    if (unused && !token) return this.giveUp(secret);
     const held = (token ? [this.grants.get(Number(token))] : [...this.grants.values()])
-      .filter((grant) => grant && !grant.hasStopped);
+      .filter((grant) => grant && !grant.hasStopped)
+      .filter(({ holder }) => holder.lock === undefined || this.candidates.has(holder)); // A lock ends with its stream.
     for (const grant of held) {
       if (target.endsWith('/started')) {
         grant.hasStarted = true;
@@ -259,6 +255,17 @@ class FakeNode {
     // Its session ends, also if it has given back each shard before.
     if (!token) this.grants.forEach((grant) => this.drop(grant.holder));
     return !token || held.length > 0;
+  }
+
+  // Ends a session that has begun no work, before its call returns. So no later grant() chooses that call.
+  giveUp(secret) {
+    for (const grant of this.grants.values()) {
+      if (grant.holder.secret !== secret || grant.hasStopped) continue;
+      grant.hasStopped = true;
+      this.announce({ leader: null, reason: 'session_ended' }, grant);
+    }
+    for (const stream of this.candidates) if (stream.secret === secret) this.drop(stream);
+    return true;
   }
 }
 

@@ -118,13 +118,13 @@ class Python(packages.Python, Pace, Exceptions, Conformance, harness.TestCase):
             "unasked")
 
     def test_a_thread_that_waits_to_lead_reports_a_clean_exit_but_no_crash(self):
-        for end, stops in ("sys.exit()", 1), ("raise OSError", 0):
+        for end, status in ("sys.exit()", {"status": "143"}), ("raise OSError", {}):
             node, process = self.offering(program=self.beside_a_thread(
                 f"threading.Thread(target=bellwether.lead('jobs').__enter__, daemon=True).start(); input(); {end}"))
             harness.holds(lambda: not node.stops, "it waits", 1)
             order(process, "end")
             process.wait()
-            self.assertEqual(node.stops, stops * [{"secret": node._secret}])
+            self.assertEqual(node.stops, [{"secret": node.secret, "unused": "1", **status}])
 
     def test_a_date_is_the_beginning_of_its_day(self):
         node = self.enterContext(Node())

@@ -1,5 +1,7 @@
 """One table of names, periods and metadata: the fake of each package refuses what the daemon refuses, and no more."""
 
+import functools
+import re
 import subprocess
 from pathlib import Path
 from urllib.parse import quote, urlencode
@@ -62,20 +64,53 @@ class Daemon(_Table):
 
 
 class _Fake(_Table):
-    """`fake` prints its run directory, and after a line of input waits in vain for a process that wants to lead."""
+    """`fake` prints its run directory, and ends a session with each reason that it reads.
+
+    After an empty line it waits in vain for a process that wants to lead.
+    """
+
+    @classmethod
+    @functools.cache
+    def fake_program(cls):
+        return cls.program(cls.project("fake", cls.from_archive), cls.fake)
+
+    def start_fake(self):
+        fake = harness.Process(self.fake_program(), self.folder() / "fake.log", stdin=subprocess.PIPE)
+        self.addCleanup(fake.close)
+        fake.until_says("\n")
+        fake.run_dir = Path(fake.output().strip())
+        return fake
+
+    def join(self, fake):
+        stream = harness.Stream(fake.run_dir / "http.sock", "/lead/jobs", "POST")
+        self.addCleanup(stream.close)
+        stream.until("joined")
+        return stream
+
+    def test_the_same_reasons_are_final_as_in_the_daemon(self):
+        source = (harness.ROOT / "protocol/base/refusals.hpp").read_text()
+        kinds = dict(re.findall(r'\{"(\w+)", RefusalKind::(\w+)\}', source)) | {"of_a_later_version": "passing"}
+        self.assertIn("done", kinds)
+        fake = self.start_fake()
+        for reason, kind in kinds.items():
+            stream = self.join(fake)
+            print(reason, file=fake.stdin, flush=True)
+            self.assertEqual(stream.until("lost")["final"], kind != "passing", reason)
+
+    def test_a_call_that_gives_up_ends_its_own_session_and_no_other(self):
+        fake = self.start_fake()
+        staying, joined = self.join(fake), self.join(fake).until("joined")
+        self.assertIs(joined["unused"], True)
+        report = harness.Stream(fake.run_dir / "http.sock", f"/lead/jobs/stopped?unused=1&secret={joined['secret']}",
+                                "POST")
+        self.addCleanup(report.close)
+        self.assertEqual(report.status, 200)
+        print("silent", file=fake.stdin, flush=True)  # The fake speaks to the last session that it still has.
+        staying.until("lost")
 
     def test_it_obeys_the_table_and_tells_the_program_and_the_test_why(self):
-        program = self.program(self.project("fake", self.from_archive), self.fake)
-
-        def start_fake():
-            fake = harness.Process(program, self.folder() / "fake.log", stdin=subprocess.PIPE)
-            self.addCleanup(fake.close)
-            fake.until_says("\n")
-            fake.run_dir = Path(fake.output().strip())
-            return fake
-
         for words, reason in ((("lead", "billing.invoices"), NAME), (("once", 30 * 86400), PERIOD)):
-            fake = start_fake()
+            fake = self.start_fake()
             driver = self.start(fake, *words)
             self.assertEqual(driver.wait(), 1)
             self.assertIn(reason, driver.output())
@@ -83,7 +118,7 @@ class _Fake(_Table):
             self.assertNotEqual(fake.wait(), 0)
             self.assertRegex(fake.output(), "no process wants to lead within .*; the node has refused")
             self.assertIn(reason, fake.output())
-        fake = start_fake()
+        fake = self.start_fake()
         self.assert_obeys_the_table(fake.run_dir)
         self.assert_ends(self.start(fake, "watch", ""), 1, "1 to 64")  # The daemon would list all elections.
 
@@ -93,14 +128,16 @@ class Python(packages.Python, _Fake):
 testing.PATIENCE = 0
 with testing.FakeNode() as node:
     print(node.run_dir)
-    input()
+    while reason := input():
+        node.lose(reason, "")
     node.grant()"""
 
 
 class NodeJs(packages.NodeJs, _Fake):
     fake = """require('bellwether-client/testing.js').FakeNode.start({ patience: 0 }).then((node) => {
   console.log(node.runDir);
-  process.stdin.once('data', () => node.grant());
+  require('node:readline').createInterface(process.stdin)
+    .on('line', (reason) => (reason ? node.lose(reason, '') : node.grant()));
 });"""
 
 
@@ -115,7 +152,9 @@ func main() {
     node := bellwethertest.NewNode(test{log.Default()})
     node.Patience = 0
     fmt.Println(node.RunDir)
-    fmt.Scanln()
+    for reason := ""; ; node.Lose(reason, "") {
+        if words, _ := fmt.Scanln(&reason); words == 0 { break }
+    }
     node.Grant()
 }"""
 
@@ -126,7 +165,8 @@ class Java(packages.Java, _Fake):
     try (var node = new bellwether.testing.FakeNode()) {
         node.setPatience(java.time.Duration.ZERO);
         System.out.println(node.runDir());
-        System.in.read();
+        var lines = new java.util.Scanner(System.in);
+        for (String reason; !(reason = lines.nextLine()).isEmpty();) node.lose(reason, "");
         node.grant();
     }
 } }"""

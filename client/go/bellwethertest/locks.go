@@ -4,38 +4,13 @@ package bellwethertest
 
 import (
 	"fmt"
-	"net/url"
 	"path"
 )
-
-func (s *stream) isLock() bool { return s.lockSecret != "" }
-
-func (n *Node) joinLock(s *stream) {
-	n.lockCalls++
-	s.lockSecret = fmt.Sprint("lock-", n.lockCalls)
-	n.candidates = append(n.candidates, s)
-	s.say(fields{"event": "joined", "secret": s.lockSecret, "lock": true, "unused": true})
-	n.tellWaiters()
-}
-
-// giveUpLock ends the wait of one call, before that call returns. So no later Grant goes to that call.
-func (n *Node) giveUpLock(query url.Values) {
-	for _, s := range n.candidates {
-		if s.lockSecret != query.Get("secret") {
-			continue
-		}
-		if s.lockToken != 0 {
-			n.grants[s.lockToken].hasStopped = true
-			n.announceNoLeader(noShard)
-		}
-		n.drop(s)
-	}
-}
 
 // firstFor returns the call that holds the same lock as s, or is the next to get it.
 func (n *Node) firstFor(s *stream) *stream {
 	for _, each := range n.candidates {
-		if each.isLock() && each.path == s.path {
+		if each.isLock && each.path == s.path {
 			return each
 		}
 	}
@@ -45,7 +20,7 @@ func (n *Node) firstFor(s *stream) *stream {
 // nextForLock returns the oldest call whose lock is free, or nil.
 func (n *Node) nextForLock() *stream {
 	for _, s := range n.candidates {
-		if s.isLock() && s.lockToken == 0 && n.firstFor(s) == s {
+		if s.isLock && s.lockToken == 0 && n.firstFor(s) == s {
 			return s
 		}
 	}
@@ -56,7 +31,7 @@ func (n *Node) nextForLock() *stream {
 func (n *Node) tellWaiters() {
 	isElsewhere := n.news[noShard].Leader != "" && !n.news[noShard].IsLeader
 	for _, s := range n.candidates {
-		if !s.isLock() || s.lockToken != 0 {
+		if !s.isLock || s.lockToken != 0 {
 			continue
 		}
 		isHeld := isElsewhere || n.firstFor(s) != s

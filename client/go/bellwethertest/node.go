@@ -54,7 +54,7 @@ type Node struct {
 	news       map[int]bellwether.Announcement // For each shard, and for noShard.
 	grants     map[uint64]*grant
 	lastToken  uint64
-	lockCalls  int
+	sessions   int
 	refused    string // For a test that waits in vain, while its program has swallowed the error.
 }
 
@@ -102,7 +102,7 @@ func (n *Node) GrantShard(shard int) uint64 {
 	defer n.mutex.Unlock()
 	n.lastToken++
 	n.grants[n.lastToken] = &grant{holder: holder, shard: shard, status: NoStatus}
-	if holder.isLock() {
+	if holder.isLock {
 		holder.lockToken = n.lastToken
 	}
 	n.sayLease("granted", n.lastToken, fields{"shard": shard, "nominal": n.Lease == firstLease})
@@ -133,7 +133,7 @@ func (n *Node) Lose(reason, text string) {
 	candidate := n.candidate()
 	n.mutex.Lock()
 	defer n.mutex.Unlock()
-	candidate.say(fields{"event": "lost", "reason": reason, "text": text})
+	candidate.say(fields{"event": "lost", "reason": reason, "text": text, "final": finalReasons[reason]})
 	n.drop(candidate)
 }
 
@@ -206,7 +206,7 @@ func (n *Node) candidate() *stream {
 			return nil
 		}
 		last := n.candidates[len(n.candidates)-1]
-		if last.isLock() {
+		if last.isLock {
 			return n.firstFor(last)
 		}
 		return last
@@ -219,7 +219,7 @@ func (n *Node) next(shard int) *stream {
 		return s
 	}
 	for i := len(n.candidates) - 1; i >= 0; i-- {
-		if s := n.candidates[i]; !s.isLock() {
+		if s := n.candidates[i]; !s.isLock {
 			return s
 		}
 	}

@@ -1,6 +1,6 @@
 package bellwethertest
 
-// The names, periods and metadata that every daemon refuses, so that the fake node refuses them, too.
+// What every daemon refuses, and which of its refusals are final, so that the fake node does the same.
 
 import (
 	"net/http"
@@ -24,6 +24,12 @@ var (
 	jsonString = regexp.MustCompile(`"(\\.|[^"\\])*"`)
 	fraction   = regexp.MustCompile(`[0-9][.eE]`)
 )
+
+var finalReasons = map[string]bool{
+	"exists": true, "node_stands": true, "observer": true, "forbidden": true, "bad_request": true, "overlap": true,
+	"clock": true, "interrupted": true, "other_command": true, "running": true, "no_run": true, "ambiguous": true,
+	"done": true, "unable": true, "succeeded": true, "not_known": true, "not_past": true,
+}
 
 type refusal struct {
 	status     int

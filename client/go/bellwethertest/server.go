@@ -27,13 +27,14 @@ type fields map[string]any
 type stream struct {
 	writer   http.ResponseWriter
 	path     string
+	secret   string
 	shards   int
 	metadata map[string]any
 	ended    chan struct{}
 
-	lockSecret string // Only a call of Lock has these three.
-	lockToken  uint64 // Zero while the call waits.
-	knowsHeld  bool
+	isLock    bool   // Only a call of Lock has these three.
+	lockToken uint64 // Zero while the call waits.
+	knowsHeld bool
 }
 
 func (s *stream) hasEnded() bool {
@@ -147,20 +148,40 @@ func (n *Node) begin(s *stream, request *http.Request, refused *refusal) (signOf
 	case query.Has("secret") && (strings.HasSuffix(s.path, "/leaving") || strings.HasSuffix(s.path, "/ready")):
 		s.say(fields{}) // Only the test grants shards.
 	case query.Has("secret") && query.Has("unused") && !query.Has("token"):
-		n.giveUpLock(query)
+		n.giveUp(query.Get("secret"))
 	case query.Has("secret"):
 		n.hear(s, query)
-	case query.Get("lock") == "1":
-		n.joinLock(s)
-		return alive
 	default:
-		s.shards, _ = strconv.Atoi(query.Get("shards"))
-		slot, _ := strconv.ParseInt(query.Get("time"), 10, 64)
-		n.candidates = append(n.candidates, s)
-		s.say(fields{"event": "joined", "secret": "fake", "slot": slot, "shards": s.shards})
+		n.join(s, query)
 		return alive
 	}
 	return ""
+}
+
+func (n *Node) join(s *stream, query url.Values) {
+	n.sessions++
+	s.secret, s.isLock = fmt.Sprint("fake-", n.sessions), query.Get("lock") == "1"
+	s.shards, _ = strconv.Atoi(query.Get("shards"))
+	slot, _ := strconv.ParseInt(query.Get("time"), 10, 64)
+	n.candidates = append(n.candidates, s)
+	s.say(fields{
+		"event": "joined", "secret": s.secret, "slot": slot, "shards": s.shards, "lock": s.isLock, "unused": true})
+	n.tellWaiters()
+}
+
+// giveUp ends a session that has begun no work, before its call returns. So no later Grant goes to that call.
+func (n *Node) giveUp(secret string) {
+	for _, g := range n.grants {
+		if g.holder.secret == secret && !g.hasStopped {
+			g.hasStopped = true
+			n.announceNoLeader(g.shard)
+		}
+	}
+	for _, s := range n.candidates {
+		if s.secret == secret {
+			n.drop(s)
+		}
+	}
 }
 
 // hear takes "started" and "stopped". Without a token, a process gives up all its shards.
@@ -168,7 +189,7 @@ func (n *Node) hear(s *stream, query url.Values) {
 	token, status := query.Get("token"), query.Get("status")
 	isKnown := token == ""
 	for each, g := range n.grants {
-		if token == "" && g.holder.isLock() {
+		if token == "" && g.holder.isLock {
 			continue
 		}
 		if token == "" {

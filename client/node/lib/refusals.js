@@ -1,4 +1,4 @@
-// The names, periods and metadata that every daemon refuses, so that the fake node refuses them, too.
+// What every daemon refuses, and which of its refusals are final, so that the fake node does the same.
 /* global BigInt */
 'use strict';
 
@@ -7,6 +7,9 @@ const SET_RULE = 'the name of a set of shards may have 60 characters';
 const PERIOD_RULE = 'once_per must divide an hour (1s, 90s, 15m, 1h), divide a day (2h, 12h), or be 1 to 7 whole ' +
   'days (1d, 7d): take the longest one that is not above the shortest gap between two calls';
 const METADATA_RULE = 'the body is the metadata: one JSON object without fractions';
+const FINAL_REASONS = new Set(['exists', 'node_stands', 'observer', 'forbidden', 'bad_request', 'overlap', 'clock',
+  'interrupted', 'other_command', 'running', 'no_run', 'ambiguous', 'done', 'unable', 'succeeded', 'not_known',
+  'not_past']);
 
 const SECOND = 1e9; // Nanoseconds.
 const HOUR = 3600 * SECOND;
@@ -44,4 +47,4 @@ function refusalOf(name, query, metadata) {
   return undefined;
 }
 
-module.exports = { NAME_RULE, refusalOf };
+module.exports = { FINAL_REASONS, NAME_RULE, refusalOf };

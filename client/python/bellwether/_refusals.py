@@ -1,4 +1,4 @@
-"""The names, periods and metadata that every daemon refuses, so that FakeNode refuses them, too."""
+"""What every daemon refuses, and which of its refusals are final, so that FakeNode does the same."""
 
 from __future__ import annotations
 
@@ -11,6 +11,9 @@ SET_RULE = "the name of a set of shards may have 60 characters"
 PERIOD_RULE = ("once_per must divide an hour (1s, 90s, 15m, 1h), divide a day (2h, 12h), or be 1 to 7 whole days "
                "(1d, 7d): take the longest one that is not above the shortest gap between two calls")
 METADATA_RULE = "the body is the metadata: one JSON object without fractions"
+FINAL_REASONS = {"exists", "node_stands", "observer", "forbidden", "bad_request", "overlap", "clock", "interrupted",
+                 "other_command", "running", "no_run", "ambiguous", "done", "unable", "succeeded", "not_known",
+                 "not_past"}
 
 SECOND = 10**9  # Nanoseconds.
 HOUR = 3600 * SECOND

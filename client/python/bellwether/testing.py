@@ -26,7 +26,7 @@ from urllib.parse import parse_qsl, unquote, urlsplit
 
 from bellwether import _platform
 from bellwether._fake_locks import Call, Locks
-from bellwether._refusals import refusal_of
+from bellwether._refusals import FINAL_REASONS, refusal_of
 
 PATIENCE = 5.0  # Seconds that a test waits for the program.
 LEASE = 60.0
@@ -60,7 +60,7 @@ class FakeNode:
         self._held: dict[int | None, int] = {}  # Those that a process may act with.
         self._holder: _Request | None = None
         self._is_revoked = False
-        self._secret = secrets.token_hex(16)
+        self._secrets: dict[int, str] = {}  # For each token, that of the session which got it.
         self._started: set[int] = set()
         self._stopped: dict[int, int | None] = {}  # For each token, the status of its job.
         self._stuck: set[int] = set()
@@ -90,6 +90,7 @@ class FakeNode:
                                  "fit")
             self._token += 1
             self._tokens[shard] = self._token
+            self._secrets[self._token] = chosen.secret
             if chosen.lock:
                 chosen.lock.token = self._token
             else:
@@ -119,7 +120,7 @@ class FakeNode:
         """Ends the session of the process, which must stop at once."""
         with self._changed:
             self._await(lambda: bool(self._candidates), "no process wants to lead")
-            self._say("lost", reason=reason, text=text)
+            self._say("lost", reason=reason, text=text, final=reason in FINAL_REASONS)
             self._drop(self._listener())
 
     def skip(self) -> None:
@@ -226,11 +227,11 @@ class FakeNode:
                 return  # It was accepted just before vanish().
             self.metadata = request.metadata = metadata
             self._candidates.append(request)
-            joined = {"event": "joined", "session": 1, "secret": self._secret, **self._offers, **more}
-            if query.get("lock") == "1":  # With `unused`, a call that has given up is gone before the next grant().
+            request.secret = secrets.token_hex(16)
+            if query.get("lock") == "1":
                 request.lock = self._locks.add(request.name, request.write)
-                joined.update(lock=True, unused=True, secret=request.lock.secret)
-            request.reply(_line(**joined))
+                request.secret, more["lock"] = request.lock.secret, True
+            request.reply(_line(event="joined", session=1, secret=request.secret, unused=True, **self._offers, **more))
             self._locks.tell_waiters()
             self._changed.notify_all()
         request.await_end('{"event": "alive"}\n')
@@ -271,6 +272,9 @@ class FakeNode:
             if query.get("secret", "").startswith(Call.PREFIX):
                 self._unlock(request, query)
                 return
+            if "unused" in query and not token:
+                self._give_up(request, query["secret"])
+                return
             shards = [shard for shard, held in self._held.items() if token in (0, held)]
             if token and not shards:
                 request.reply(_line(error="no process leads here with this token", code="no_session"), 404)
@@ -284,6 +288,17 @@ class FakeNode:
             request.reply(_line(stopped=token))
             if self._holder and (not token if self._holder.shards else not self._is_revoked or "status" in query):
                 self._drop(self._holder)
+
+    def _give_up(self, request: _Request, secret: str) -> None:
+        """The session has begun no work. It is gone before its call returns, so no later grant() chooses it."""
+        for shard, token in list(self._held.items()):
+            if self._secrets[token] == secret:
+                self._stopped[self._held.pop(shard)] = None
+                self.announce(None, reason="session_ended", shard=shard)
+        for candidate in [each for each in self._candidates if each.secret == secret]:
+            self._drop(candidate)
+        self._changed.notify_all()
+        request.reply(_line(stopped=0))
 
     def _unlock(self, request: _Request, query: Mapping[str, str]) -> None:
         call = next((each for each in self._candidates if each.lock and each.lock.secret == query["secret"]), None)
@@ -320,6 +335,7 @@ class _Server(socketserver.ThreadingTCPServer):
 class _Request(BaseHTTPRequestHandler):
     server: _Server
     shards = 0
+    secret = ""
     lock: Call | None = None
     metadata: Mapping[str, Any] = {}
 

@@ -21,7 +21,7 @@ from tests.test_lead import eventually
 class Node(FakeNode):
     """It offers what a real daemon does, and keeps each report as its name and its status."""
 
-    _offers = {"reports": True, "unused": True}
+    _offers = {"reports": True}
 
     def __init__(self) -> None:
         self.reports: list[tuple[str, str | None]] = []

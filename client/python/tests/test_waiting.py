@@ -16,7 +16,7 @@ from tests.test_lead import eventually
 class Node(FakeNode):
     """It offers what a real daemon does, and keeps each `stopped`."""
 
-    _offers = {"reports": True, "unused": True}
+    _offers = {"reports": True}
 
     def __init__(self):
         self.stops = []

@@ -22,14 +22,19 @@ class Node(testing.FakeNode):
 
     lease = staticmethod(testing._lease)
 
-    def __init__(self, offers_reports=False, offers_unused=False):
+    def __init__(self, offers_reports=False):
         self.sessions, self.stops, self.notes = [], [], []
         self.ends = {}  # For each token, the failure or else the status of `ended`.
-        self._offers = {name: True for name, is_offered in (("reports", offers_reports), ("unused", offers_unused))
-                        if is_offered}
+        self._offers = {"reports": True} if offers_reports else {}
         super().__init__()
 
+    @property
+    def secret(self):
+        """That of the last session."""
+        return self._last_session.secret
+
     def _lead(self, request, query, metadata):
+        self._last_session = request
         self.sessions.append(query)
         super()._lead(request, query, metadata)
 

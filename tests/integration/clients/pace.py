@@ -65,19 +65,15 @@ class Pace:
         until(lambda: all(node.sessions for node in nodes), "all want to lead")
         return calls
 
-    def test_a_grace_must_fit_the_file_also_on_a_daemon_of_0_4_0(self):
+    def test_a_grace_must_fit_the_file(self):
         tables = "".join(f'[elections.{name}]\ncandidate = "session"\nhandover_timeout = "20s"\n'
                          for name in ("jobs", "report", "orders"))
-        for programs, limit in ((harness.BIN, "at most 1 h"), (harness.release("d66b8d2"), "10000 ms.*upgrade")):
-            mesh = self.mesh("a", tables, lease=1, start=False)
-            a, = mesh
-            a.bin = programs
-            mesh.boot()
-            for call in [self.start(a, *words, GRACE="19") for words, _ in KINDS]:
-                self.assert_ends(call, 1, "more than 1 s below handover_timeout, which is 20000 ms")
-            self.assert_ends(self.start(a, "lead", "undeclared", GRACE="3601"), 1, limit)
-            for call in [self.start(a, *words, GRACE="18.9") for words, _ in KINDS]:
-                call.until_says("leads ")
+        a, = self.mesh("a", tables, lease=1)
+        for call in [self.start(a, *words, GRACE="19") for words, _ in KINDS]:
+            self.assert_ends(call, 1, "more than 1 s below handover_timeout, which is 20000 ms")
+        self.assert_ends(self.start(a, "lead", "undeclared", GRACE="3601"), 1, "at most 1 h")
+        for call in [self.start(a, *words, GRACE="18.9") for words, _ in KINDS]:
+            call.until_says("leads ")
 
     def test_bad_options_are_named(self):
         node = self.enterContext(Node())

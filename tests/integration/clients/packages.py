@@ -34,16 +34,28 @@ class Package:
     """A subclass names its folder in client/, and says how to install its package and to build a program."""
 
     after_sigterm = 0  # The exit status.
+    release = None  # The commit from which the package and its driver come, in place of the checkout.
 
     @classmethod
     def setUpClass(cls):
         harness.need("git", *cls.tools)
         cls.home = Path(tempfile.mkdtemp())
-        shutil.copytree(ROOT / "client" / cls.package, cls.home / "origin/client" / cls.package,
+        tree = cls.sources()
+        shutil.copytree(tree / "client" / cls.package, cls.home / "origin/client" / cls.package,
                         ignore=shutil.ignore_patterns("target"))
         shell("git init && git add . && git -c user.name=test -c user.email=test@localhost commit --no-gpg-sign -m all "
               "&& git clone . ../bellwether", cls.home / "origin")
-        cls.driver = cls.program(cls.project("from-archive", cls.from_archive), (DRIVERS / cls.source).read_text())
+        cls.driver = cls.program(cls.project("from-archive", cls.from_archive),
+                                 (tree / DRIVERS.relative_to(ROOT) / cls.source).read_text())
+
+    @classmethod
+    def sources(cls):
+        if not cls.release:
+            return ROOT
+        harness.release(cls.release)  # Where that was built, git has its commit.
+        tree = Path(tempfile.mkdtemp())
+        shell(f"git -C {harness.plain(ROOT)} archive {cls.release} client tests/integration/clients | tar -x", tree)
+        return tree
 
     @classmethod
     def project(cls, name, install):

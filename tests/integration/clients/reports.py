@@ -37,20 +37,11 @@ class Reports:
         driver.until_says("ended 3 stuck")
         holds(lambda: not (node.notes or node.stops or node._started), "it says nothing", 0.5)
 
-    def test_a_service_that_waits_reports_a_clean_stop_but_no_timeout(self):
-        node, driver = self.offering("lead", "jobs", TIMEOUT="1")
-        self.assert_ends(driver, 1, "did not lead")
-        self.assertEqual(node.stops, [])
-        node, driver = self.offering("lead", "jobs")
-        holds(lambda: not node.stops, "it waits", 1)
-        driver.stop()
-        self.assertEqual(node.stops, [{"secret": node._secret}])
-
-    def test_a_call_that_gives_up_says_that_it_has_begun_nothing_if_the_daemon_offers_that(self):
+    def test_a_call_that_gives_up_says_that_it_has_begun_nothing(self):
         for words, variables, status in ((("lead", "jobs"), {"TIMEOUT": "1"}, {}), (("once", 60), {"TIMEOUT": "1"}, {}),
                                          (("lead", "jobs"), {}, {"status": "143"}),
                                          (("shards", 12), {}, {"status": "143"})):
-            node = self.enterContext(Node(offers_reports=True, offers_unused=True))
+            node = self.enterContext(Node(offers_reports=True))
             driver = self.start(node, *words, **variables)
             if variables:
                 self.assert_ends(driver, 1, r"(?m)did not lead .*(1 ?s\)?|1000 ms)$")  # It guesses no cause.
@@ -58,11 +49,11 @@ class Reports:
                 until(lambda: node.sessions, "it wants to lead")
                 holds(lambda: not node.stops, "it waits", 1)
                 driver.stop()
-            self.assertEqual((node.stops, node.notes), ([{"secret": node._secret, "unused": "1", **status}], []))
+            self.assertEqual((node.stops, node.notes), ([{"secret": node.secret, "unused": "1", **status}], []))
 
     def test_a_call_that_gives_up_before_it_has_joined_waits_for_its_secret(self):
         def reports(words, is_cancelled):
-            node = self.enterContext(Node(offers_reports=True, offers_unused=True))
+            node = self.enterContext(Node(offers_reports=True))
             lead, drivers = node._lead, []
 
             def join_late(*request):

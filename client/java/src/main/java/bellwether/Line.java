@@ -29,17 +29,4 @@ record Line(Map<String, Object> fields) {
     List<?> list(String key) {
         return fields.get(key) instanceof List<?> list ? list : List.of();
     }
-
-    Line object(String key) {
-        return ofValue(fields.get(key));
-    }
-
-    List<Line> objects(String key) {
-        return list(key).stream().map(Line::ofValue).toList();
-    }
-
-    @SuppressWarnings("unchecked") // The keys of JSON are strings.
-    private static Line ofValue(Object value) {
-        return new Line(value instanceof Map ? (Map<String, Object>) value : Map.of());
-    }
 }

@@ -16,6 +16,7 @@ final class Exchange {
     String method;
     String path;
     String body;
+    String secret = ""; // Only a session has one.
     private final SocketChannel channel;
     private final ByteBuffer unread = ByteBuffer.allocate(4096).flip();
 

@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Predicate;
 
 /**
  * A fake node to test programs that lead or follow. It has no mesh, does what the test tells it to do, and works on
@@ -42,6 +41,7 @@ public final class FakeNode implements AutoCloseable {
     private final Map<Long, Grant> grants = new HashMap<>();
     private final Locks locks = new Locks();
     private long lastToken = 1000;
+    private long sessions;
     private Duration lease;
     private Duration patience = Duration.ofSeconds(5);
     private Server server;
@@ -143,7 +143,8 @@ public final class FakeNode implements AutoCloseable {
      */
     public synchronized void lose(String reason, String text) {
         Exchange candidate = candidate();
-        candidate.say(Map.of("event", "lost", "reason", reason, "text", text));
+        candidate.say(Map.of("event", "lost", "reason", reason, "text", text,
+                "final", Refusal.FINAL_REASONS.contains(reason)));
         drop(candidate);
     }
 
@@ -359,12 +360,8 @@ public final class FakeNode implements AutoCloseable {
         if (request.path.startsWith("/events/")) {
             watchers.add(request);
             tell(request);
-        } else if (request.isLock()) {
-            candidates.add(request);
-            locks.join(request);
         } else if (request.method.equals("POST")) {
-            candidates.add(request);
-            request.say(Map.of("event", "joined", "secret", "fake", "slot", request.number("time")));
+            join(request);
         } else {
             request.say(news.get(shardOf(request)));
             return false;
@@ -372,13 +369,35 @@ public final class FakeNode implements AutoCloseable {
         return true;
     }
 
+    private void join(Exchange stream) {
+        stream.secret = "fake-" + ++sessions;
+        candidates.add(stream);
+        stream.say(Map.of("event", "joined", "secret", stream.secret, "unused", true, "slot", stream.number("time"),
+                "shards", stream.number("shards"), "lock", stream.isLock()));
+        if (stream.isLock()) locks.join(stream);
+    }
+
+    // Ends a session that has begun no work, before its call returns. So no later grant goes to that call.
+    private void giveUp(String secret) {
+        for (Grant grant : grants.values()) {
+            if (!grant.holder.secret.equals(secret) || grant.stop != null) continue;
+            grant.stop = Map.of();
+            announceShard(grant.shard, null, Map.of());
+        }
+        candidates.stream().filter(stream -> stream.secret.equals(secret)).toList().forEach(this::drop);
+    }
+
     // `leaving` and `ready` change nothing, because only the test grants shards. Without a token, `stopped` is for all.
     private void hear(Exchange report) {
         long token = report.number("token");
-        Optional<Exchange> lock = locks.withSecret(report.query.get("secret"));
-        Predicate<Grant> isOfCaller = grant -> lock.map(own -> own == grant.holder).orElse(!grant.holder.isLock());
+        if (token == 0 && report.query.containsKey("unused")) {
+            giveUp(report.query.get("secret"));
+            report.begin(200);
+            report.say(Map.of());
+            return;
+        }
         List<Grant> held = grants.entrySet().stream()
-                .filter(each -> token == 0 ? isOfCaller.test(each.getValue()) : each.getKey() == token)
+                .filter(each -> token == 0 ? !each.getValue().holder.isLock() : each.getKey() == token)
                 .map(Map.Entry::getValue).filter(grant -> grant.stop == null).toList();
         boolean isKnown = token == 0 || !held.isEmpty();
         report.begin(isKnown ? 200 : 404);
@@ -392,7 +411,6 @@ public final class FakeNode implements AutoCloseable {
         }
         // Its session ends, also if it has given back each shard before.
         if (token != 0 || !report.path.endsWith("/stopped")) return;
-        grants.values().stream().filter(isOfCaller).forEach(grant -> drop(grant.holder));
-        lock.ifPresent(this::drop);
+        grants.values().stream().filter(grant -> !grant.holder.isLock()).forEach(grant -> drop(grant.holder));
     }
 }

@@ -11,21 +11,17 @@ import java.util.Set;
 final class Locks {
     private static final class Caller {
         Exchange stream;
-        String secret;
         boolean holds;
         boolean knowsHeld;
     }
 
     private final List<Caller> callers = new ArrayList<>();
-    private long count;
     private boolean isHeldElsewhere;
 
     void join(Exchange stream) {
         Caller caller = new Caller();
         caller.stream = stream;
-        caller.secret = "lock-" + ++count;
         callers.add(caller);
-        stream.say(Map.of("event", "joined", "secret", caller.secret, "lock", true, "unused", true));
         tellWaiters();
     }
 
@@ -40,10 +36,6 @@ final class Locks {
 
     void noteGrant(Exchange stream) {
         callers.stream().filter(caller -> caller.stream == stream).forEach(caller -> caller.holds = true);
-    }
-
-    Optional<Exchange> withSecret(String secret) {
-        return callers.stream().filter(caller -> caller.secret.equals(secret)).map(caller -> caller.stream).findAny();
     }
 
     /** The call that holds the lock of this path, or is the next to get it. */

@@ -1,10 +1,15 @@
 package bellwether.testing;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
-/** The names, periods and metadata that every daemon refuses, so that the fake node refuses them, too. */
+/** What every daemon refuses, and which of its refusals are final, so that the fake node does the same. */
 record Refusal(int status, String code, String text) {
+    static final Set<String> FINAL_REASONS = Set.of("exists", "node_stands", "observer", "forbidden", "bad_request",
+            "overlap", "clock", "interrupted", "other_command", "running", "no_run", "ambiguous", "done", "unable",
+            "succeeded", "not_known", "not_past");
+
     private static final String NAME_RULE = "the name of an election has 1 to 64 of [a-zA-Z0-9_-]";
     private static final String SET_RULE = "the name of a set of shards may have 60 characters";
     private static final String PERIOD_RULE = "once_per must divide an hour (1s, 90s, 15m, 1h), divide a day (2h, "
