@@ -12,7 +12,6 @@ from integration.ends import ways
 
 class Programs(ways.Programs):
     sources, java_class = Path(__file__).resolve().parent, "Combiner"
-    uses_run = False
 
 
 class Step(NamedTuple):

@@ -63,7 +63,7 @@ LIMITS = [
              sometimes="gap"),
 ]
 
-# The upgrade steps in docs/older-versions.md that allow a cell to be worse than with the packages of the last release.
+# The upgrade steps in CHANGELOG.md that allow a cell to be worse than with the packages of the last release.
 UPGRADE_STEPS = []
 
 

@@ -23,7 +23,7 @@ def _shared(ask):
 
 
 class SharedMesh:
-    def __init__(self, test, cells, daemons, voters=""):
+    def __init__(self, test, cells, voters=""):
         """All cells have the same hosts and timing."""
         has_workers = cells[0].hosts == "workers"
         tables = "".join(f'[elections.{cell.name}]\ncandidate = "session"\nrequired = true\n' for cell in cells)
@@ -37,8 +37,6 @@ class SharedMesh:
         self._workers = [mesh.worker(name) for name in ("w1", "w2") if has_workers]
         self.hosts = self._workers or list(mesh)[:2]
         self.voter = voter = list(mesh)[-1]  # It is never the host on which the run ends.
-        for host in *mesh, *self._workers:
-            host.bin = daemons
         self._drains = threading.Barrier(len(cells), self._drain)
         self.records = {host: _shared(lambda host=host: host.status()["work"]) for host in self.hosts}
         self.findings = _shared(lambda: voter.http("/mesh").json["findings"])

@@ -12,7 +12,7 @@ STUCK_AFTER = 15  # Longer than a trial, which a release that hangs must not pas
 def begin(work):
     """The work has lasted on the host, and the other one stands by or has half of the shards."""
     work.start_both(work.host, work.other)
-    until(lambda: work.is_ready(work.host), "the work has lasted", TRIAL + work.soon)
+    until(lambda: work.is_ready(work.host), "the work has lasted", TRIAL + MOMENT)
     until(lambda: has_even_shares(work) if work.is_set else work.is_ready(work.other), "the other host takes part")
     assert work.share(work.host), "the host has lost its work"
     return time.time()
@@ -23,7 +23,7 @@ def has_even_shares(work):
 
 
 def until_fails(work):
-    until(lambda: work.fails_on(work.host), "the host knows of the failure", work.soon)
+    until(lambda: work.fails_on(work.host), "the host knows of the failure", MOMENT)
 
 
 def fail_on_one_host(work):
@@ -73,7 +73,7 @@ def sigterm(work):
     work.ask_rest(since)
     work.start(work.host)
     work.ask_status()
-    work.ask_ready(within=TRIAL + work.soon + MOMENT)
+    work.ask_ready(within=TRIAL + 2 * MOMENT)
 
 
 def drain(work):
@@ -94,7 +94,7 @@ def outage(work):
     faults = [work.fault(host, work.cell.end.fault) for host in work.mesh.hosts]
     for fault in faults:
         fault.touch()
-    until(lambda: all(map(work.fails_on, work.mesh.hosts)), "the work fails on both hosts", work.soon + 2 * MOMENT)
+    until(lambda: all(map(work.fails_on, work.mesh.hosts)), "the work fails on both hosts", 3 * MOMENT)
     assert not any(map(work.is_ready, work.mesh.hosts)), "a host is ready during the outage"
     work.ask_status()
     for fault in faults:

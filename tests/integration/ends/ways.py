@@ -12,11 +12,10 @@ HERE = Path(__file__).resolve().parent
 
 class Programs:
     sources, java_class = HERE, "Program"
-    uses_run = True  # Only `run` needs a build of the release. Its packages come from git.
 
     def __init__(self, folder, release=None):
         harness.need("git", "go", "node", "javac")
-        self._run = (harness.release(release) if release and self.uses_run else harness.BIN) / "bellwether"
+        self._run = harness.BIN / "bellwether"
         root = harness.plain(ROOT)
         shell(f"git -C {root} archive {release} client | tar -x" if release else f"ln -s {root}/client .", folder)
         shell(f"""cp {harness.plain(self.sources)}/program.* .
@@ -26,7 +25,7 @@ class Programs:
                   go build""", folder)
         library = "client/java/src/main/java/bellwether/**/*.java"
         java.javac("-d", folder / "classes", self.sources / f"{self.java_class}.java", *ROOT.glob(library))
-        if release:  # The program names a newer option, which the JVM looks for only when it is used.
+        if release:  # The program may name a newer option, which the JVM looks for only when it is used.
             java.javac("-d", folder / "classes", *folder.glob(library))
         self._commands = {
             "run": ["bash", folder / "program.sh"],

@@ -34,12 +34,10 @@ def until(condition, what, seconds=PATIENCE):
 class Work:
     """The run ends on `host`, and `other` can take the work."""
 
-    def __init__(self, cell, mesh, programs, folder, is_mixed):
+    def __init__(self, cell, mesh, programs, folder):
         self.cell, self.mesh = cell, mesh
         self.host, self.other = mesh.hosts
         self.is_set = cell.kind == "set"
-        self.is_mixed = is_mixed  # The package or the daemon is of 0.6.0, so a report may come a lease late.
-        self.soon = MOMENT + is_mixed * mesh.lease
         self.answers = {}
         self._programs, self._folder = programs, folder
         self._shards = range(SHARDS if self.is_set else 1)
@@ -144,8 +142,7 @@ class Work:
 
     def ask_status(self):
         if codes := set(self.cell.end.findings):
-            codes |= {"job_died"} if self.is_mixed else set()
-            until(lambda: self.findings() & codes, f"the status has {codes}", self.soon)
+            until(lambda: self.findings() & codes, f"the status has {codes}", MOMENT)
         else:
             harness.holds(lambda: not self.findings() and not self.fails_on(self.host), "no failure is reported", 3,
                           pause=0.5)

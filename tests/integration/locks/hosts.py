@@ -13,7 +13,7 @@ BEYOND_LEASE = 8  # A session outlasts a lease by so many seconds, so that work 
 class Hosts:
     """The program under test runs on `own[kind]`, and its rivals run on `other[kind]`."""
 
-    def __init__(self, test, daemons=harness.BIN):
+    def __init__(self, test):
         timing = None
         if network := os.environ.get("BELLWETHER_NETWORK"):
             file = harness.run("bellwether", "init", "--hosts", "a", "--network", network).out
@@ -28,8 +28,6 @@ class Hosts:
         self.best, self.all = mesh["a"], [*mesh, *workers]
         self.own = {"voter": mesh["b"], "worker": workers[0]}
         self.other = {"voter": mesh["c"], "worker": workers[1]}
-        for host in self.all:
-            host.bin = daemons
         mesh.boot()
         for worker in workers:
             worker.start()

@@ -475,15 +475,3 @@ def _outage(scene, reason, begin, end):
 
 OF_HOSTS = [rows(story) for story in (drain, new_names, lost_majority, stopped_daemon, killed_daemon, frozen_daemon)]
 TABLE = [*QUICK, *ASLEEP, *ORDINARY, *ENDS, *itertools.chain(*OF_HOSTS)]
-
-
-# --- With daemons that know no such lock ---
-
-def old_daemon(scene):
-    for options in {}, {"timeout": 0}:
-        call = scene.lock(**options)
-        call.gives("refused", "upgrade bellwetherd")
-        assert not call.has("begins") and call.until("gives").at - call.until("asks").at < scene.soon
-
-
-OF_OLD_DAEMONS = rows(old_daemon)

@@ -27,7 +27,7 @@ class Sentences(harness.TestCase):
                 self.assertTrue(sentence.text in page, f"{sentence.page} lacks it")
                 self.assertTrue(any(map(sentence.covers, table.CELLS)))
                 self.assertLessEqual({*sentence.faults.split(), *sentence.sometimes.split()}, judge.FAULTS.keys())
-        self.assertLessEqual({step.page for step in table.UPGRADE_STEPS}, {"docs/older-versions.md"})
+        self.assertLessEqual({step.page for step in table.UPGRADE_STEPS}, {"CHANGELOG.md"})
 
     def test_none_excuses_a_step_beside_the_next_holder(self):
         for sentence in table.LIMITS + table.UPGRADE_STEPS:

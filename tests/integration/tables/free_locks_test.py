@@ -1,31 +1,26 @@
-"""A script takes a try-lock for each of many tenants. All locks are free, so all its work must run, as with 0.11.0."""
+"""A script takes a try-lock for each of many tenants. All locks are free, so all its work must run."""
 
 import harness
 
-RELEASE_0_11_0 = "0a06a2cd"  # The last one without limits on locks.
 CLOUD, PATIENT = {"lease": "1s"}, {"lease": "18s", "heartbeat": "250ms"}
 SCRIPT = 'seq "$0" | xargs -P 32 -I @ bellwether run --election tenant-@ --lock --wait 0s -- mkdir "$1/@"'
 
 
 class _Tenants(harness.TestCase):
     def check(self, count, timing, on_worker=False):
-        for programs in harness.release(RELEASE_0_11_0), harness.BIN:
-            with self.subTest(programs=programs):
-                mesh = self.mesh(start=False, workers=4, synced=False, judged=False)
-                host = mesh.worker("w") if on_worker else mesh["a"]
-                for node in *mesh, host:
-                    node.bin = programs
-                mesh.timing = timing
-                mesh.give(mesh.file())
-                mesh.boot()
-                if on_worker:
-                    host.start()
-                host.until_ready()
-                done = self.folder()
-                script = host.spawn("sh", "-c", SCRIPT, count, done)
-                script.wait(300)
-                mesh.kill()
-                self.assertEqual(len(list(done.iterdir())), count, script.output()[-1000:])
+        mesh = self.mesh(start=False, workers=4, synced=False, judged=False)
+        host = mesh.worker("w") if on_worker else mesh["a"]
+        mesh.timing = timing
+        mesh.give(mesh.file())
+        mesh.boot()
+        if on_worker:
+            host.start()
+        host.until_ready()
+        done = self.folder()
+        script = host.spawn("sh", "-c", SCRIPT, count, done)
+        script.wait(300)
+        mesh.kill()
+        self.assertEqual(len(list(done.iterdir())), count, script.output()[-1000:])
 
 
 class OnAVoter(_Tenants):

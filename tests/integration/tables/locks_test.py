@@ -16,18 +16,16 @@ from integration.locks import table
 from integration.locks.calls import Programs, Scene
 from integration.locks.hosts import Hosts
 
-RELEASE_0_11_0 = "0a06a2cd"  # The last one that took no lock over HTTP.
-
 
 def chosen(cells):
     return [cell for cell in cells if re.search(os.environ.get("BELLWETHER_CELLS", ""), cell.name)]
 
 
 class _Cells(harness.TestCase):
-    def set_up(self, cells, daemons=harness.BIN):
+    def set_up(self, cells):
         self.assertTrue(chosen(cells), "BELLWETHER_CELLS matches no cell")
         self.programs = Programs(self.folder())
-        self.hosts = Hosts(self, daemons)
+        self.hosts = Hosts(self)
 
     def play(self, cell, barrier):
         """Returns what has gone wrong."""
@@ -62,12 +60,6 @@ class Table(_Cells):
         for row in table.OF_HOSTS:
             self.hosts.until_ready()
             self.play_all(row)
-
-
-class DaemonsOf0110(_Cells):
-    def test_a_call_fails_at_once_and_says_to_upgrade(self):
-        self.set_up(table.OF_OLD_DAEMONS, harness.release(RELEASE_0_11_0))
-        self.play_all(table.OF_OLD_DAEMONS)
 
 
 if __name__ == "__main__":

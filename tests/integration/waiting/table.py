@@ -108,30 +108,6 @@ TABLE = [*row(timed_out_at_grant, WITH_TIMEOUT), *row(told_to_stop), *row(timed_
          *row(closed_after_grant, WITH_TIMEOUT, ["HTTP"]), *row(blocked_loop, ["service"], ["asyncio"])]
 
 
-# --- With a daemon that does not offer the report ---
-
-def says_nothing(wait):
-    """That daemon would take a `stopped` without a token for a clean stop."""
-    wait.hold()
-    wait.start(relayed=True, TIMEOUT=2)
-    wait.process.wait()
-    assert len(wait.relay.requests) == 1, wait.relay.requests
-    assert re.search("timeout: .*claimed" if wait.cell.kind == "job" else r"(?m)^timeout: [^:]*$", wait.output())
-
-
-def stops_cleanly(wait):
-    wait.hold()
-    wait.start(relayed=True)
-    wait.stand_by()
-    wait.process.stop()
-    assert re.fullmatch(r".*/stopped\?secret=\w+", wait.relay.requests[-1]), wait.relay.requests
-    wait.let_go()
-    wait.until_standby_leads()
-
-
-OF_OLD_DAEMON = [*row(says_nothing, WITH_TIMEOUT, PACKAGES), *row(stops_cleanly, ["service", "set"], PACKAGES)]
-
-
 # --- On a host that is drained ---
 
 def gives_cause(wait):

@@ -1,4 +1,4 @@
-"""Builds the program of each way to wait, with the packages of this checkout or of a release."""
+"""Builds the program of each way to wait."""
 
 from pathlib import Path
 from unittest import SkipTest
@@ -16,8 +16,8 @@ LOOP = 'while :; do "$@"; [ $? = 124 ] || exit; echo "timeout: "; done'
 class Programs(ways.Programs):
     sources, java_class = Path(__file__).resolve().parent, "Waiter"
 
-    def __init__(self, folder, release=None):
-        super().__init__(folder, release)
+    def __init__(self, folder):
+        super().__init__(folder)
         self._commands |= {"C": [folder / "waiter"], "HTTP": [PYTHON, folder / "program.py", "http"]}
 
     def build_c(self):
