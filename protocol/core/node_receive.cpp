@@ -87,7 +87,10 @@ void Node::hear(const Heartbeat& heartbeat, bool repeats_list) {
         notice_copy(heartbeat);
         host_.recovery.hear(heartbeat, ack_for(host_.self, heartbeat), host_.last_sent());
     }
-    if (!is_foreign) hear_counts(whole);
+    if (!is_foreign) {
+        hear_counts(whole);
+        host_.recovery.outwait_lease_of(heartbeat, host_.now);
+    }
     wake_after_heartbeat();
     if (same_voters) {
         create_elections(whole);

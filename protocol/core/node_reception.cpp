@@ -76,6 +76,7 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
     const Heartbeat& heartbeat = message.heartbeat;
     const Life* known = reception_->find(heartbeat.incarnation);
     if (known != nullptr && heartbeat.sent <= known->peer.last.sent) return;
+    if (!host_.is_of_other_mesh(heartbeat)) host_.recovery.outwait_lease_of(heartbeat, host_.now);
     // A worker cannot know that its voters stand aside. Without their promises, its work ends as in an outage.
     const bool is_believed =
         heartbeat.membership == host_.mark && !host_.is_of_other_mesh(heartbeat) && !host_.stands_aside();

@@ -205,7 +205,7 @@ void Jobs::hear_own(const Heartbeat& heartbeat) {
     own_ = {.voters = heartbeat.voters,
             .list = heartbeat.membership,
             .mesh = heartbeat.mesh,
-            .has_new_state = heartbeat.new_state && !heartbeat.votes,
+            .has_new_state = heartbeat.new_state,
             .is_in_quarantine = heartbeat.quarantine,
             .is_unfit = heartbeat.unfit,
             .is_drained = heartbeat.draining};

@@ -16,12 +16,14 @@ namespace bellwether::protocol {
 // The lists of one term of that election are numbered from here on, so a later leader's are newer.
 [[nodiscard]] std::uint64_t first_generation(Term term);
 
+using ListTest = std::function<bool(const std::vector<NodeId>&)>;
+
 struct VoterStep {
     std::vector<NodeId> present{};  // Sorted, like `wanted`.
     std::vector<NodeId> wanted{};
     std::function<bool(NodeId)> may_join{};
     std::function<bool(NodeId)> may_go{};
-    std::function<bool(const std::vector<NodeId>&)> is_backed{};  // By a majority of that list.
+    ListTest is_backed{};  // By a majority of that list.
 };
 
 // The list after the next step, which has one voter more or one less; nothing if there is nothing to do, or what is to
