@@ -22,7 +22,7 @@ struct Mutant {
     // A mix, a named partition or a story of the simulator, and the first seed that showed it there.
     std::string_view where;
     std::uint64_t seed;
-    std::string_view test;  // Or, if no simulation has met it so far, the directed test of its rule.
+    std::string_view test;  // The directed test of its rule. A bug has that, or a place, or both.
 };
 // In the order of the rules.
 [[nodiscard]] const std::vector<Mutant>& all_mutants();

@@ -43,16 +43,17 @@ std::optional<sim::Options> hunting_ground(std::string_view name) {
         if (has_it) rest.remove_prefix(word.size());
         return has_it;
     };
+    const bool is_of_gate = takes(gate);
     options.has_workers = takes("workers-");
     options.has_shards = takes("shards-");
-    options.has_calls = takes("calls-");
+    options.has_calls = takes("calls-") || is_of_gate;
     options.has_pauses = takes("pauses-");
     if (const auto mix = sim::mix_named(rest)) {
         options.mix = *mix;
         return options;
     }
     if (sim::scenario_named(name) != nullptr) return sim::Options{.scenario = std::string{name}};
-    if (const auto story = sim::story_named(name)) return sim::Options{.story = story};
+    if (const auto story = sim::story_named(is_of_gate ? rest : name)) return sim::Options{.story = story};
     return std::nullopt;
 }
 

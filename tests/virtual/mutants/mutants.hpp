@@ -13,6 +13,8 @@
 namespace bellwether::mutants {
 
 // A mix, a named partition or a story. "calls" is the mix `restarts` with jobs, and "shards-MIX" a mix with shards.
+// "gate-MIX" and "gate-STORY" are only those runs that the gate makes.
+inline constexpr std::string_view gate = "gate-";
 [[nodiscard]] std::optional<sim::Options> hunting_ground(std::string_view name);
 [[nodiscard]] std::vector<std::string_view> all_hunting_grounds();
 

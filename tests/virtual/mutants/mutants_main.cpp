@@ -8,6 +8,7 @@
 #include <CLI/CLI.hpp>
 
 #include "tests/virtual/mutants/mutants.hpp"
+#include "tests/virtual/sim/gate.hpp"
 
 namespace {
 
@@ -44,14 +45,18 @@ std::optional<std::uint64_t> hunt(const Mutant& mutant, const Call& call) {
     if (!mutant.test.empty() && call.where.empty()) {
         const bool is_noticed = mutants::is_noticed_by_its_test(mutant);
         print_row(mutant, is_noticed ? "test" : "NO", "rule_tests", 0, mutant.test);
-        return is_noticed ? std::optional{std::uint64_t{0}} : std::nullopt;
+        if (!is_noticed) return std::nullopt;
+        if (mutant.where.empty()) return 0;
     }
     std::optional<Catch> best;
     std::string_view best_place;
     const std::uint64_t first = call.search || !call.where.empty() ? 1 : mutant.seed;
     std::uint64_t last = first + call.seeds - 1;
     for (const std::string_view place : grounds_for(mutant, call)) {
-        if (const auto caught = mutants::hunt(mutant.bug, *mutants::hunting_ground(place), first, last, call.jobs)) {
+        const bool is_of_gate = place.starts_with(mutants::gate);
+        const sim::Options options = *mutants::hunting_ground(place);
+        const std::uint64_t until = is_of_gate ? std::min(last, sim::seeds_of_gate(options)) : last;
+        if (const auto caught = mutants::hunt(mutant.bug, options, is_of_gate ? 1 : first, until, call.jobs)) {
             best = caught;
             best_place = place;
             last = caught->seed - 1;

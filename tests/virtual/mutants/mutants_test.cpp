@@ -34,7 +34,7 @@ TEST(Mutants, HaveANumberAndANameEach) {
 TEST(Mutants, AreCaughtWithin1000SeedsInHalfOfTheCases) {
     std::vector<std::uint64_t> seeds;
     for (const Mutant& mutant : all_mutants()) {
-        EXPECT_EQ(mutant.seed == 0, !mutant.test.empty()) << mutant.name;
+        EXPECT_TRUE(mutant.seed != 0 || !mutant.test.empty()) << mutant.name;
         EXPECT_EQ(mutant.seed != 0, hunting_ground(mutant.where).has_value()) << mutant.name;
         if (mutant.seed != 0) seeds.push_back(mutant.seed);
     }

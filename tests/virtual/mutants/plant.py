@@ -11,9 +11,10 @@ A bug is one paragraph:
     + request.term < term_ && !BUG
 
 The third line names a mix, partition or story of the simulator, or reads "caught by test SUITE.NAME" for one of
-rule_tests. One or more replacements follow. The text after "-" must occur exactly once in its file, whatever the line
-breaks there. BUG is true while this bug is switched on, so one build serves all bugs. Headers are not replaced: the
-simulator and the tests are linked with the copy as they were compiled.
+rule_tests. A bug may have both lines, in this order. With "gate-" before its name, a mix or story must show the bug in
+the seeds of the gate. One or more replacements follow. The text after "-" must occur exactly once in its file, whatever
+the line breaks there. BUG is true while this bug is switched on, so one build serves all bugs. Headers are not
+replaced: the simulator and the tests are linked with the copy as they were compiled.
 """
 
 import argparse
@@ -28,7 +29,7 @@ INCLUDE = '#include "tests/virtual/mutants/bugs.hpp"\n'
 REPLACEMENT = r"in (\S+)\n((?:- .*\n)+)((?:\+ .*\n)+)"
 PARAGRAPH = (r"bug (?P<name>\w+)\n"
              r"breaks (?P<rule>[\d.]+): .+\n"
-             r"caught (?:in (?P<where>[\w-]+), seed (?P<seed>\d+)|by test (?P<test>[\w.*/]+))\n"
+             r"(?=caught )(?:caught in (?P<where>[\w-]+), seed (?P<seed>\d+)\n)?(?:caught by test (?P<test>[\w.*/]+)\n)?"
              rf"(?P<replacements>(?:{REPLACEMENT})+)")
 
 

@@ -14,6 +14,7 @@
 
 #include "protocol/core/core.hpp"
 #include "protocol/wire/heartbeat_series.hpp"
+#include "tests/virtual/guards/guards.hpp"
 #include "tests/virtual/mesh/record_disk.hpp"
 #include "tests/virtual/mesh/true_time.hpp"
 #include "tests/virtual/sim/calendar.hpp"
@@ -66,6 +67,7 @@ struct Snapshot {
     protocol::Core memory;
     protocol::Durable disk;
     tests::RecordDisk records;
+    guards::Guards guards;
 };
 
 struct Daemon {
@@ -108,6 +110,7 @@ struct Daemon {
     bool has_subscriber;
 
     std::optional<protocol::Core> machine;  // Nothing while the daemon is down.
+    std::optional<guards::Guards> guards;  // They watch that machine.
     protocol::Incarnation incarnation{};            // Of the present life, or the next.
     bool is_voter = false;  // Of the present life: by its file, or as it was one when it began.
     std::vector<NodeId> voters;  // The list that it goes by.

@@ -9,6 +9,7 @@
 #include <tuple>
 
 #include "tests/virtual/sim/campaign.hpp"
+#include "tests/virtual/sim/gate.hpp"
 #include "tests/virtual/sim/scenarios.hpp"
 
 #ifdef BELLWETHER_SANITIZED
@@ -21,14 +22,7 @@ namespace bellwether::sim {
 namespace {
 
 constexpr unsigned pieces = 2;
-constexpr std::uint64_t seeds_a_piece = BELLWETHER_SLOW != 0 ? 8 : 80;
 constexpr std::uint64_t seeds_a_scenario = BELLWETHER_SLOW != 0 ? 4 : 40;
-
-// A run of an hour or with a long lease takes as long as ten others, and rolling restarts differ little.
-std::uint64_t share_of(const NamedMix& mix, std::uint64_t seeds) {
-    const bool needs_few = mix.mix == Mix::hours || mix.mix == Mix::patient || mix.mix == Mix::rolling;
-    return needs_few ? std::max<std::uint64_t>(1, seeds / 10) : seeds;
-}
 
 // What fails tells how to see it again.
 std::string told(const Totals& totals) {
@@ -56,8 +50,8 @@ TEST_P(EveryStepOf, KeepsTheInvariants) {
     Options options;
     options.mix = mix.mix;
     options.has_calls = piece == 0;
-    const std::uint64_t seeds = std::max<std::uint64_t>(2, share_of(mix, seeds_a_piece));
-    const std::uint64_t with_shards = std::max<std::uint64_t>(1, seeds / 5);
+    const std::uint64_t seeds = seeds_of_piece(mix.mix);
+    const std::uint64_t with_shards = seeds_with_shards(mix.mix);
     std::uint64_t first = 1 + piece * seeds;
     for (const std::uint64_t part : {seeds - with_shards, with_shards}) {
         const Totals totals = campaign(options, first, first + part - 1, 1);
@@ -134,7 +128,7 @@ TEST(ASeed, IsOneRunBitForBit) {
 // does the same at the same moments: each frame, write, announcement and decision, and each word to a session.
 TEST(ASeed, GoesTheSameWayWithoutRest) {
     for (const NamedMix& mix : all_mixes()) {
-        for (std::uint64_t seed = 101; seed <= 100 + share_of(mix, seeds_a_piece / 8); ++seed) {
+        for (std::uint64_t seed = 101; seed <= 100 + share_of(mix.mix, seeds_a_piece / 8); ++seed) {
             const Options options{.seed = seed, .mix = mix.mix, .duration = 10s, .has_shards = seed % 3 == 2};
             Options naive = options;
             naive.lets_none_rest = true;
@@ -152,7 +146,7 @@ TEST(ASetOfShards, ChangesItsCountAndComesToRest) {
 
 TEST(ANode, HasNothingToDoBeforeTheDeadlineThatItGave) {
     for (const NamedMix& mix : all_mixes()) {
-        for (std::uint64_t seed = 201; seed <= 200 + share_of(mix, seeds_a_piece / 8); ++seed) {
+        for (std::uint64_t seed = 201; seed <= 200 + share_of(mix.mix, seeds_a_piece / 8); ++seed) {
             const Totals totals =
                 campaign({.mix = mix.mix, .has_shards = seed % 5 == 1, .asks_early = true}, seed, seed, 1);
             EXPECT_TRUE(totals.failures.empty()) << told(totals);

@@ -12,6 +12,7 @@
 
 #include "tests/support/places.hpp"
 #include "tests/virtual/sim/campaign.hpp"
+#include "tests/virtual/sim/gate.hpp"
 #include "tests/virtual/sim/run.hpp"
 
 namespace bellwether::sim {
@@ -32,7 +33,7 @@ class AStory : public ::testing::TestWithParam<std::string> {};
 
 TEST_P(AStory, EndsAsItsFileSays) {
     const auto story = read_story((tests::source_dir() / "tests/virtual/sim/stories" / GetParam()).string() + ".plan");
-    const std::uint64_t seeds = story->plan.end > TrueTime{} + 200s ? 1 : 5;
+    const std::uint64_t seeds = seeds_of_gate({.story = story});
     const Totals totals = campaign({.story = story}, 1, seeds, 1);
     EXPECT_EQ(totals.seeds, seeds);
     for (const Failure& failure : totals.failures) {

@@ -59,7 +59,7 @@ private:
     // world_steps.cpp: a step and its actions.
     void ask_early(Daemon& daemon);
     void step(Daemon& daemon, const protocol::Event& event);
-    void perform(Daemon& daemon, const protocol::Core::Effects& effects);
+    void perform(Daemon& daemon, const protocol::Event& event, const protocol::Core::Effects& effects);
     void note_list(Daemon& daemon) const;
     void perform(Daemon& daemon, const protocol::Action& action);
     void send(Daemon& daemon, const protocol::Send& send);
@@ -87,6 +87,7 @@ private:
     void recorded(Daemon& daemon);
     void stand_still(Daemon& daemon);
     void go_on(Daemon& daemon);
+    [[nodiscard]] bool may_lose_disk(const Daemon& daemon) const;
     void wipe(Daemon& daemon);
     void back_up(Daemon& daemon) const;
     void restore(Daemon& daemon);

@@ -84,7 +84,8 @@ void World::inflict(const Fault& fault) {
         case FaultKind::revert: {
             Daemon& machine = daemon(fault.a);
             if (machine.machine)
-                machine.snapshot.emplace(Snapshot{now_, *machine.machine, machine.disk.content, machine.records});
+                machine.snapshot.emplace(
+                    Snapshot{now_, *machine.machine, machine.disk.content, machine.records, *machine.guards});
             return;
         }
         case FaultKind::new_lease: daemon(fault.a).new_lease = fault.amount; return;

@@ -72,6 +72,7 @@ void World::booted(Daemon& daemon) {
     daemon.booting = false;
     daemon.is_worker() ? start_worker(daemon) : start_node(daemon);
     daemon.voters = Inspector::voters(Inspector::elections_of(*daemon.machine));
+    daemon.guards.emplace(daemon.setup, daemon.is_worker() ? Durable{} : daemon.disk.content, daemon.started);
     daemon.past_lists.clear();
     for (const Daemon& other : daemons_) {
         if (other.id() != daemon.id()) reconnect(daemon, other, daemon.dice);
@@ -173,17 +174,28 @@ void World::recorded(Daemon& daemon) {
     }
     slots_.is_on_disk(daemon.id(), daemon.records.finish());
     digest_.begin_step(now_, daemon.id(), Stored{});
-    perform(daemon, daemon.machine->records_stored(daemon.moment(now_)));
+    perform(daemon, Deadline{}, daemon.machine->records_stored(daemon.moment(now_)));
 }
 
-// Only where no other voter may have forgotten votes: what happens when disks are replaced together is not promised.
-void World::wipe(Daemon& daemon) {
-    const bool alone = std::none_of(daemons_.begin(), daemons_.end(), [&](const Daemon& other) {
+// protocol.md, "The proof assumes": with this one, fewer voters than a quorum of any list have new state.
+bool World::may_lose_disk(const Daemon& daemon) const {
+    const auto is_other_new = [&](const Daemon& other) {
         return other.id() != daemon.id() && other.setup.own().voter && other.disk.content.new_state;
-    });
+    };
+    const auto others = static_cast<std::size_t>(std::ranges::count_if(daemons_, is_other_new));
+    const auto stays_below_quorum = [&](const Daemon& node) {
+        const auto& lists = node.disk.content.membership.lists;
+        const std::size_t voters = node.setup.voters().size();
+        return node.is_worker() ||
+               others + 1 < majority_of(lists.empty() ? voters : std::min(voters, lists.front().size()));
+    };
+    return others == 0 || std::ranges::all_of(daemons_, stays_below_quorum);
+}
+
+void World::wipe(Daemon& daemon) {
     const auto& lists = daemon.disk.content.membership.lists;
     const bool is_only_voter = plan_.voters().size() < 2 || (!lists.empty() && lists.front().size() < 2);
-    if ((!alone && !plan_.replaces_disks_at_will) || is_only_voter) return;
+    if ((!may_lose_disk(daemon) && !plan_.replaces_disks_at_will) || is_only_voter) return;
     if (daemon.disk.content.membership.has(daemon.id()) && !daemon.setup.own().voter)
         return;  // It would come back as none, though it is still counted.
     read_file(daemon);
@@ -231,6 +243,7 @@ void World::revert(Daemon& daemon) {
     tell(nobody, std::to_string(daemon.id().value) + " goes back to its snapshot");
     const Snapshot snapshot = *std::exchange(daemon.snapshot, std::nullopt);
     daemon.machine.emplace(snapshot.memory);
+    daemon.guards = snapshot.guards;
     daemon.disk.content = snapshot.disk;
     daemon.records = snapshot.records;
     daemon.publisher = {};
