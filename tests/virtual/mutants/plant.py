@@ -5,7 +5,7 @@ A bug is one paragraph:
 
     bug grants_older_terms
     breaks 8.1: A voter grants a term below its own.
-    caught in slow, seed 860
+    caught in gate-links, seed 10
     in protocol/election/voter.cpp
     - request.term < term_
     + request.term < term_ && !BUG

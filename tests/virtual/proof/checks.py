@@ -48,6 +48,7 @@ class Proof:
     # A lemma has the parameters of its step, and then free ones. Z3 proves each of its facts before it may use it.
     lemmas: dict[Step, Part] = field(default_factory=dict)
     attempts: Attempts = ONE_ATTEMPT  # For what concerns the invariant.
+    has_guards: bool = True  # tests/virtual/guards/ checks its rules in the simulator.
 
     def begin(self, is_first: bool = False, without: str = "") -> Machine:
         s = self.state(is_first, without)
@@ -169,6 +170,18 @@ def rules_are_covered(proof: Proof) -> Mistakes:
             yield f"tests/virtual/mutants/bugs/ has no bug {bugs[rule]} that breaks {number}"
 
 
+def guards_are_listed(proof: Proof) -> Mistakes:
+    rows = re.findall(r"(?m)^\|[^|]*\|([^|]*)\|([^|]*)\|$", text_of("docs/internals/verification.md"))
+    by_simulator, by_test = (" ".join(column) for column in zip(*rows))
+    planted = text_of("tests/virtual/mutants/bugs/*.txt")
+    guards = {rule: [story.bugs[rule] for story in proof.stories if rule in story.bugs]
+              for story in proof.stories for rule in story.bugs}
+    for guard, bugs in sorted(guards.items()):
+        is_checked = all(re.search(rf"bug {bug}\n.*\ncaught in gate-", planted) for bug in bugs)
+        if f"`{guard}`" not in (by_simulator if is_checked else by_test):
+            yield f"verification.md must list {guard} for {'the simulator' if is_checked else 'only a rule test'}"
+
+
 def checks_of(proof: Proof) -> Iterator[tuple[str, Callable[[], Mistakes]]]:
     for name, formula in proof.arithmetic.items():
         yield f"arithmetic: {name}", partial(is_true, formula)
@@ -183,3 +196,5 @@ def checks_of(proof: Proof) -> Iterator[tuple[str, Callable[[], Mistakes]]]:
     yield "check: each step can happen, and names its code", partial(steps_are_covered, proof)
     yield ("check: each rule is a safety rule, has a planted bug, and has a story or is assumed",
            partial(rules_are_covered, proof))
+    if proof.has_guards:
+        yield "check: the manual says for each guard whether the simulator checks it", partial(guards_are_listed, proof)
