@@ -177,7 +177,8 @@ void World::recorded(Daemon& daemon) {
     perform(daemon, Deadline{}, daemon.machine->records_stored(daemon.moment(now_)));
 }
 
-// protocol.md, "The proof assumes": with this one, fewer voters than a quorum of any list have new state.
+// protocol.md, "The proof assumes": with this one, fewer voters than a quorum of any list have new state. Beside a
+// node that stays disturbed, two new voters could lack their intact majority for good, and so could a leader.
 bool World::may_lose_disk(const Daemon& daemon) const {
     const auto is_other_new = [&](const Daemon& other) {
         return other.id() != daemon.id() && other.setup.own().voter && other.disk.content.new_state;
@@ -189,7 +190,8 @@ bool World::may_lose_disk(const Daemon& daemon) const {
         return node.is_worker() ||
                others + 1 < majority_of(lists.empty() ? voters : std::min(voters, lists.front().size()));
     };
-    return others == 0 || std::ranges::all_of(daemons_, stays_below_quorum);
+    const bool do_all_return = plan_.expectation.knowing.size() >= plan_.nodes.size();
+    return others == 0 || (do_all_return && std::ranges::all_of(daemons_, stays_below_quorum));
 }
 
 void World::wipe(Daemon& daemon) {
