@@ -107,14 +107,20 @@ void AccountFile::in_transaction(const std::function<void()>& job) {
 }
 
 void AccountFile::add(const std::vector<Account>& accounts, std::uint64_t position) {
+    insert("INSERT OR REPLACE", accounts, position);
+}
+
+void AccountFile::add_relayed(const std::vector<Account>& accounts) { insert("INSERT OR IGNORE", accounts, 0); }
+
+void AccountFile::insert(const char* verb, const std::vector<Account>& accounts, std::uint64_t position) {
+    const std::string sql =
+        std::string{verb} + " INTO account(node, election, previous_term, position, account) VALUES(?, ?, ?, ?, ?)";
     in_transaction([&] {
-        Statement insert{*database_,
-                         "INSERT OR REPLACE INTO account(node, election, previous_term, position, account) "
-                         "VALUES(?, ?, ?, ?, ?)"};
+        Statement row{*database_, sql};
         std::uint64_t left = accounts.size();
         for (const Account& account : accounts) {
             const protocol::AccountBytes bytes = protocol::encode({&account, 1});
-            insert.bind(account.node.value)
+            row.bind(account.node.value)
                 .bind(account.election.view())
                 .bind(key_of(account))
                 .bind(position - std::min(position, --left))
@@ -168,7 +174,32 @@ void AccountFile::forget_positions(NodeId node) {
     Statement{*database_, "UPDATE account SET position = 0 WHERE node = ?"}.bind(node.value).run();
 }
 
-AccountFile::Page AccountFile::page(NodeId node, std::uint64_t after) {
+// The accounts of the same end, and then the last replacements in the term that began, which only its leader tells of.
+std::vector<Account::Relayed> AccountFile::to_relay(NodeId node, const Account& own) {
+    if (own.is_replacement()) return {};
+    Statement rows{*database_, R"(
+        SELECT node, name, account FROM name CROSS JOIN account USING(node)
+        WHERE node != ?1 AND election = ?2 AND previous_term = ?3
+        UNION ALL SELECT * FROM (
+            SELECT node, name, account FROM name CROSS JOIN account USING(node)
+            WHERE node != ?1 AND election = ?2 AND previous_term BETWEEN ?4 AND ?5 ORDER BY previous_term))"};
+    const std::uint64_t first_token = token_of(own.term(), 1).value;
+    const std::uint64_t last_token = token_of(own.term(), protocol::max_holder).value;
+    rows.bind(node.value).bind(own.election.view()).bind(key_of(own)).bind(-last_token).bind(-first_token);
+    std::vector<Account::Relayed> all;
+    for (std::size_t size = 0; all.size() < protocol::max_relayed && rows.next();) {
+        const auto bytes = rows.bytes(2);
+        Account::Relayed next{.node = {static_cast<std::uint16_t>(rows.number(0))},
+                              .name = rows.text(1),
+                              .bytes = {bytes.begin(), bytes.end()}};
+        size += next.name.size() + next.bytes.size();
+        if (size > protocol::max_relayed_bytes) break;
+        all.push_back(std::move(next));
+    }
+    return all;
+}
+
+AccountFile::Page AccountFile::page(NodeId node, std::uint64_t after, std::uint64_t relays_upto) {
     Statement rows{*database_,
                    "SELECT account, position FROM account WHERE node = ? AND position > ? ORDER BY position"};
     rows.bind(node.value).bind(after);
@@ -177,6 +208,8 @@ AccountFile::Page AccountFile::page(NodeId node, std::uint64_t after) {
     std::size_t size = 0;
     while (rows.next()) {
         auto accounts = protocol::decode_accounts(rows.bytes(0));
+        if (accounts && accounts->size() == 1 && rows.number(1) <= relays_upto)
+            accounts->front().relayed = to_relay(node, accounts->front());
         // Measured as it will be sent, because a stored account may have fewer fields.
         if (accounts) size += protocol::encode(*accounts).size();
         if (size > room) {
@@ -191,8 +224,9 @@ AccountFile::Page AccountFile::page(NodeId node, std::uint64_t after) {
 
 std::vector<Account> AccountFile::newest_of_each(NodeId node) {
     // SQLite takes the other columns from the row with the maximum.
-    Statement rows{*database_,
-                   "SELECT node, account, max(previous_term) FROM account WHERE node = ? GROUP BY election"};
+    Statement rows{
+        *database_,
+        "SELECT node, account, max(previous_term) FROM account WHERE node = ? AND position > 0 GROUP BY election"};
     rows.bind(node.value);
     return read(rows);
 }

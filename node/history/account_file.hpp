@@ -36,6 +36,8 @@ public:
     // A node has one account of the end of each leadership: a new one replaces it. `position` is that of the last one,
     // and each takes one; it must increase with each call for one node.
     void add(const std::vector<protocol::Account>& accounts, std::uint64_t position);
+    // Accounts that another node has relayed. They replace none, and have no position.
+    void add_relayed(const std::vector<protocol::Account>& accounts);
     // Whether the file has more than `max_accounts`. Then call trim(), which leaves at most `kept_accounts`.
     [[nodiscard]] bool is_full() const { return at_most_ > max_accounts; }
     void trim(const NamesInUse& in_use);
@@ -50,10 +52,11 @@ public:
         std::uint64_t upto{};
         bool has_more{};
     };
-    // What this node has told after this position, oldest first, as far as it fits into one message.
-    [[nodiscard]] Page page(protocol::NodeId node, std::uint64_t after);
+    // What this node has told after this position, oldest first, as far as it fits into one message. The accounts up
+    // to the position `relays_upto` come with those that other nodes have given of the same change.
+    [[nodiscard]] Page page(protocol::NodeId node, std::uint64_t after, std::uint64_t relays_upto = 0);
 
-    // The last one of each election.
+    // The last one of each election, without the relayed ones.
     [[nodiscard]] std::vector<protocol::Account> newest_of_each(protocol::NodeId node);
     // The newest first. A full file has more than `max_accounts` until it is trimmed.
     [[nodiscard]] std::vector<protocol::Account> all() { return newest(INT64_MAX); }
@@ -75,7 +78,9 @@ public:
 
 private:
     void open();
+    void insert(const char* verb, const std::vector<protocol::Account>& accounts, std::uint64_t position);
     void in_transaction(const std::function<void()>& job);
+    [[nodiscard]] std::vector<protocol::Account::Relayed> to_relay(protocol::NodeId node, const protocol::Account& own);
     [[nodiscard]] std::vector<AccountRow> rows_newest_first();
     [[nodiscard]] static std::vector<protocol::Account> read(Statement& rows);
 

@@ -224,7 +224,10 @@ void Archive::serve(const protocol::HistoryRequest& request, protocol::Route rou
     AccountFile::Page page;
     // A position beyond the last one is of a history that was lost here.
     const std::uint64_t after = request.after > position_ ? 0 : request.after;
-    use([&](AccountFile& file) { page = file.page(setup_.self, after); });
+    // Of later changes, the sender can ask each node itself.
+    FirstQuestion& first = first_questions_[request.sender];
+    if (first.incarnation != request.incarnation) first = {.incarnation = request.incarnation, .position = position_};
+    use([&](AccountFile& file) { page = file.page(setup_.self, after, first.position); });
     protocol::AccountBytes bytes = protocol::encode(page.accounts);
     if (bytes.size() > protocol::max_history) {
         return spdlog::error("a page of the history is not sent: it has {} bytes, and a message holds {}", bytes.size(),
@@ -241,20 +244,43 @@ void Archive::serve(const protocol::HistoryRequest& request, protocol::Route rou
                       .route = route});
 }
 
+// Also learns the names of their nodes.
+std::vector<Account> Archive::take_relayed(Accounts& accounts) {
+    Accounts all;
+    protocol::Setup with_names = setup_;
+    for (Account& account : accounts) {
+        for (Account::Relayed& relayed : std::exchange(account.relayed, {})) {
+            auto told = protocol::decode_accounts(relayed.bytes);
+            if (!told || told->size() != 1 || !told->front().relayed.empty()) continue;
+            all.push_back(std::move(told->front()));
+            all.back().node = relayed.node;
+            if (with_names.find(relayed.node) == nullptr)
+                with_names.members.push_back({.id = relayed.node, .name = std::move(relayed.name), .voter = false});
+        }
+    }
+    if (with_names.members.size() > setup_.members.size()) change(std::move(with_names));
+    return all;
+}
+
 void Archive::hear(const protocol::HistoryReply& reply) {
     const auto question = questions_.find(reply.sender);
     const bool is_answer = question != questions_.end() && question->second.number == reply.request;
     auto accounts = protocol::decode_accounts(reply.accounts);
     if (!is_answer || reply.incarnation != incarnation_ || !accounts) return;
     const std::uint64_t ahead = reply.unix_ms - time_of_day_ms();  // Modulo 2^64.
-    for (Account& account : *accounts) {
-        account.node = reply.sender;
-        account.unix_ms -= ahead;
-        if (account.lost_ms != 0) account.lost_ms -= ahead;
+    for (Account& account : *accounts) account.node = reply.sender;
+    Accounts relayed = take_relayed(*accounts);
+    for (Accounts* some : {&*accounts, &relayed}) {
+        for (Account& account : *some) {
+            account.unix_ms -= ahead;
+            if (account.lost_ms != 0) account.lost_ms -= ahead;
+        }
     }
     if (reply.upto < question->second.after) {
         use([&](AccountFile& file) { file.forget_positions(reply.sender); });
     }
+    if (!relayed.empty()) use([&](AccountFile& file) { file.add_relayed(relayed); });
+    unsettled_ += relayed.size();
     write(*accounts, reply.upto);
     if (reply.has_more && !accounts->empty()) return ask(reply.sender);
     questions_.erase(question);

@@ -75,10 +75,17 @@ private:
         std::uint64_t after{};
     };
 
+    // The first question of one life of another node.
+    struct FirstQuestion {
+        protocol::Incarnation incarnation{};
+        std::uint64_t position{};  // Of the last own account at that time.
+    };
+
     void lose_file(const DatabaseError& error);
     // Calls it again with an empty history: in a new file if the old one is damaged, in memory if the disk fails.
     void use(const std::function<void(AccountFile&)>& job);
     void write(const Accounts& accounts, std::uint64_t position);
+    [[nodiscard]] Accounts take_relayed(Accounts& accounts);
     void take_back_losses(const Accounts& accounts);
     void ask(protocol::Time now, const std::vector<protocol::NodeId>& nodes);
     void ask(protocol::NodeId node);
@@ -104,6 +111,7 @@ private:
     std::uint64_t last_question_ = 0;
     std::map<protocol::NodeId, Question> questions_;  // Without an answer.
     std::set<protocol::NodeId> answered_;  // Since the last questions.
+    std::map<protocol::NodeId, FirstQuestion> first_questions_;
     std::vector<HistoryAsked> clients_;
     std::vector<protocol::Recorder::Lost> lost_;
     std::vector<protocol::NodeId> reachable_;

@@ -40,7 +40,7 @@ void put(Packer& out, const Account& account) {
     using protocol::put;
     const auto code = [&](auto word) { put(out, static_cast<std::uint8_t>(word)); };
     const bool has_worker = !account.previous_worker.empty() || !account.leader_worker.empty();
-    out.pack_array(has_worker ? 27 : 25);
+    out.pack_array(!account.relayed.empty() ? 28 : has_worker ? 27 : 25);
     put(out, account.election);
     put(out, account.previous);
     put(out, account.previous_term);
@@ -78,9 +78,17 @@ void put(Packer& out, const Account& account) {
     put(out, account.shards);
     put(out, number_of(account.killed_after));
     code(account.overrun);
-    if (!has_worker) return;
+    if (!has_worker && account.relayed.empty()) return;
     put(out, account.previous_worker);
     put(out, account.leader_worker);
+    if (account.relayed.empty()) return;
+    out.pack_array(static_cast<std::uint32_t>(account.relayed.size()));
+    for (const Account::Relayed& relayed : account.relayed) {
+        out.pack_array(3);
+        put(out, relayed.node);
+        put(out, relayed.name);
+        put(out, std::span{relayed.bytes});
+    }
 }
 
 void read(MsgpackReader& in, Account& account) {
@@ -128,6 +136,16 @@ void read(MsgpackReader& in, Account& account) {
         if (in.has_more()) account.overrun = read_word(in, 3, Overrun::killed);
         if (in.has_more()) account.previous_worker = in.text(longest_name);
         if (in.has_more()) account.leader_worker = in.text(longest_name);
+        if (!in.has_more()) return;
+        in.list(account.relayed, max_relayed, [&](Account::Relayed& relayed) {
+            in.array([&] {
+                relayed.node = read_node(in);
+                relayed.name = in.text(longest_name);
+                const auto bytes = in.binary(max_relayed_bytes);
+                const auto* first = reinterpret_cast<const std::uint8_t*>(bytes.data());
+                relayed.bytes.assign(first, first + bytes.size());
+            });
+        });
     });
 }
 

@@ -16,6 +16,8 @@
 
 namespace bellwether::protocol {
 
+using AccountBytes = std::vector<std::uint8_t>;
+
 struct Account {
     NodeId node{};  // Whose account it is. Not in the bytes: each node tells its own ones.
     ElectionName election{};
@@ -77,6 +79,16 @@ struct Account {
     std::string previous_worker{};
     std::string leader_worker{};
 
+    // Only on its way to a node that catches up: what other nodes have told of the same change. They may be lost by
+    // now, or have a new disk. An older version skips this field, so it takes none of them for an account of `node`.
+    struct Relayed {
+        NodeId node{};
+        std::string name{};  // Of that node; the file of the receiver may lack it.
+        AccountBytes bytes{};  // One account.
+        friend bool operator==(const Relayed&, const Relayed&) = default;
+    };
+    std::vector<Relayed> relayed{};
+
     // Not in the bytes: how long before now `unix_ms` is to lie, if that is still 0. An account with a leader has an
     // age only if it corrects an earlier account.
     Duration age{};
@@ -94,10 +106,11 @@ struct Account {
 
 inline constexpr std::size_t max_ballots = 64;
 inline constexpr std::size_t max_own_text = 200;
+inline constexpr std::size_t max_relayed = 64;
+inline constexpr std::size_t max_relayed_bytes = std::size_t{16} << 10U;  // Of all that one account has, with names.
 
 // One msgpack array of accounts. A newer version adds fields to the end of each, and causes: those that this one does
 // not know read as unknown.
-using AccountBytes = std::vector<std::uint8_t>;
 [[nodiscard]] AccountBytes encode(std::span<const Account> accounts);
 // Nothing if the bytes are no accounts.
 [[nodiscard]] std::optional<std::vector<Account>> decode_accounts(std::span<const std::uint8_t> bytes);

@@ -173,6 +173,35 @@ TEST_F(AnArchive, AsksOnlyForWhatIsNew) {
     }
 }
 
+TEST_F(AnArchive, RelaysWhatALostNodeHasToldOnlyToANodeThatCatchesUp) {
+    const auto ask = [&](ArchiveOfNode& asking, ArchiveOfNode& asked) {
+        asking.archive.ask_for_client(now, {}, {asked.setup.self});
+        asked.archive.serve(std::get<protocol::HistoryRequest>(asking.sent.back().message), {});
+        const auto reply = std::get<protocol::HistoryReply>(asked.sent.back().message);
+        asking.archive.hear(reply);
+        (void)asking.archive.keep_deadlines(now);
+        return protocol::decode_accounts(reply.accounts).value();
+    };
+    ArchiveOfNode charlie{{3}, directory.path() / "c"};
+    Account retry = account(Cause::session_ended);
+    retry.previous_term = {5};
+    retry.token = {5002};
+    retry.session_end = Cause::job_failed;
+    charlie.archive.add({account(Cause::out_of_memory), retry});
+    bravo.archive.add({account(Cause::ended)});
+    (void)ask(bravo, charlie);
+    EXPECT_EQ(ask(alpha, bravo).at(0).relayed.size(), 2U);
+    EXPECT_EQ(alpha.shown.newest().at(1).cause, Cause::out_of_memory);
+
+    ArchiveOfNode new_disk{{3}, directory.path() / "new"};
+    (void)ask(new_disk, bravo);
+    EXPECT_EQ(new_disk.shown.newest().at(1).cause, Cause::out_of_memory);
+    EXPECT_THAT(new_disk.archive.last_accounts(), ::testing::IsEmpty());  // Its next life does not go on from them.
+
+    bravo.archive.add({account(Cause::ended)});
+    EXPECT_THAT(ask(alpha, bravo).at(0).relayed, ::testing::IsEmpty());
+}
+
 TEST_F(AnArchive, IgnoresAnswersThatItDidNotAskFor) {
     const std::vector<Account> accounts{account(Cause::ended)};
     alpha.archive.hear(

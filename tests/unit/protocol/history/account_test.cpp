@@ -40,6 +40,12 @@ TEST(AccountBytes, AreReadAsTheyWereWritten) {
     EXPECT_EQ(decode_accounts(encode({})), std::vector<Account>{});
 }
 
+TEST(AccountBytes, MayCarryThoseOfOtherNodes) {
+    std::vector<Account> accounts{full()};
+    accounts[0].relayed = {{.node = {3}, .name = "c", .bytes = encode(accounts)}};
+    EXPECT_EQ(decode_accounts(encode(accounts)), accounts);
+}
+
 TEST(AccountBytes, ThatAreCutOffOrLongerAreRefused) {
     const std::vector<Account> accounts{full()};
     AccountBytes bytes = encode(accounts);

@@ -97,6 +97,17 @@ TEST(Telling, CallsALeaderCutOffOnlyIfTheOthersRanOn) {
     EXPECT_EQ(tell(setup(), {own, second, third}).at(0).cause, Cause::no_majority);
 }
 
+TEST(Telling, TakesAVoterWithoutAnAccountAsRunningIfAnotherVoterHeardIt) {
+    Account own = account(node_a, node_a, 4, node_b, 5);
+    own.cause = Cause::cut_off;
+    own.absent = {{node_b, Cause::silent}, {node_c, Cause::silent}};
+    Account third = account(node_c, node_a, 4, node_b, 5);
+    third.absent = {{node_a, Cause::silent}};
+    EXPECT_EQ(tell(setup(), {own, third}).at(0).cause, Cause::cut_off);
+    third.absent.push_back({node_b, Cause::silent});
+    EXPECT_EQ(tell(setup(), {own, third}).at(0).cause, Cause::no_majority);
+}
+
 TEST(Telling, SaysThatChecksHeldUpTheElectionOnlyIfTheWinnerWasNotFit) {
     const std::string words = "; the health checks of b and c failed, so it took longer";
     Account winner = account(node_b, node_a, 4, node_b, 5);
