@@ -5,6 +5,7 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/findings/lost_voters.hpp"
 #include "protocol/host/identity.hpp"
 #include "protocol/status/silence.hpp"
 #include "protocol/status/workers.hpp"
@@ -55,9 +56,22 @@ std::string why_it_withholds(const Status& status, NodeId voter) {
     return "";
 }
 
+// A lost voter counts for the majority until it is removed. Only the last voter that joins waits for that, because the
+// removal may need all new voters, and the old ones must keep their traffic.
+std::string why_it_still_joins(const Status& status) {
+    if (!status.has_joined_last) return "";
+    std::vector<std::string> lost;
+    for (const PeerStatus& peer : status.peers) {
+        const bool is_down = !status.hears(peer) || peer.is_silent;
+        if (peer.voter && is_down && std::ranges::count(status.wanted_voters, peer.id) == 0) lost.push_back(peer.name);
+    }
+    return lost.empty() ? "" : "the change of the voters has not removed " + joined(lost) + " yet";
+}
+
 // As that voter would say it itself, as far as the heartbeats tell.
 std::string why_peer_is_not_ready(const Status& status, const PeerStatus& peer) {
     if (peer.is_too_old()) return "its version is too old";
+    if (is_given_up(status, peer)) return "it is down, and the change of the voters has not removed it yet";
     if (!status.hears(peer)) return status.name + " does not hear it";
     if (peer.leaving) return "it is shutting down";
     if (peer.is_silent) return "it has been silent for " + text(*peer.heard_ago);
@@ -147,6 +161,9 @@ std::vector<std::string> what_is_missing(const Status& status) {
     for (const PeerStatus& peer : status.peers) {
         if (peer.voter) add_voter(peer.name, why_peer_is_not_ready(status, peer));
     }
+    // Until the last list is confirmed, the loss of a disk can stop the mesh (14.7).
+    if (!status.change.empty() && status.voter_list == status.wanted_voters)
+        missing.push_back("the change of the voters " + status.change);
     const SilentHosts silent = silent_hosts(status);
     std::vector<ElectionName> stopped;
     std::vector<ElectionName> unheard;
@@ -185,6 +202,7 @@ std::string why_not_ready(const Status& status) {
     const std::vector<std::string> deaf = voters_that_miss_it(status);
     if (!status.voter) return "";
     if (!deaf.empty()) return "it is not heard by " + joined(deaf);
+    if (std::string why = why_it_still_joins(status); !why.empty()) return why;
     if (!status.can_vote_for(status.self, status.self)) return "its disk cannot store a vote in time";
     std::vector<std::string> cut_off;
     for (const PeerStatus& peer : status.peers) {

@@ -19,8 +19,8 @@ namespace bellwether::protocol {
 // has lasted still runs.
 [[nodiscard]] std::string why_not_ready_for(const Status& status, const ElectionName& name);
 
-// One sentence for each voter that is not ready, and for the required work that is not paused and does not run. Past
-// faults do not count.
+// One sentence for each voter that is not ready, for a new list of voters that is not confirmed yet, and for the
+// required work that is not paused and does not run. Past faults do not count.
 [[nodiscard]] std::vector<std::string> what_is_missing(const Status& status);
 
 }  // namespace bellwether::protocol

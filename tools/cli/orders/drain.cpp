@@ -15,6 +15,7 @@
 #include "protocol/base/advice.hpp"
 #include "protocol/base/params.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/findings/lost_voters.hpp"
 #include "protocol/findings/mesh_forecast.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/duration_option.hpp"
@@ -51,13 +52,17 @@ void warn_if_majority_needs(const protocol::Status& status) {
     const auto is_fatal = [&](const auto& death) { return death.host == status.name && !death.has_quorum; };
     if (!forecast || std::ranges::none_of(forecast->deaths, is_fatal)) return;
     std::vector<std::string> missing;
+    std::string remedy = "`bellwether forecast` says more";
     for (const protocol::PeerStatus& peer : status.peers) {
-        if (peer.voter && (!status.hears(peer) || peer.is_silent || peer.leaving)) missing.push_back(peer.name);
+        if (protocol::is_given_up(status, peer)) {
+            remedy = "let the change of the voters end first";
+        } else if (peer.voter && (!status.hears(peer) || peer.is_silent || peer.leaving)) {
+            missing.push_back(peer.name);
+        }
     }
-    run::say(
-        "warning: the mesh has no majority without " + status.name + ", so all work stops if this host goes down; " +
-        (missing.empty() ? "`bellwether forecast` says more" : "bring back " + protocol::joined(missing) + " first") +
-        " (see " + protocol::manual::maintenance + ")");
+    if (!missing.empty()) remedy = "bring back " + protocol::joined(missing) + " first";
+    run::say("warning: the mesh has no majority without " + status.name +
+             ", so all work stops if this host goes down; " + remedy + " (see " + protocol::manual::maintenance + ")");
 }
 
 void add_worker_option(CLI::App& app, OrderOptions& options) {

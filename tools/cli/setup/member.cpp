@@ -12,6 +12,7 @@
 #include "node/config/secret.hpp"
 #include "protocol/base/advice.hpp"
 #include "protocol/base/operand.hpp"
+#include "protocol/base/wording.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/setup/member_edit.hpp"
 #include "tools/cli/setup/workers_file.hpp"
@@ -72,7 +73,8 @@ NextSteps steps_after_adding(const MemberEdit& edit, const std::vector<std::stri
     steps.push_back(step_to_reload(config));
     for (const std::string& name : names) steps.push_back(step_to_start(edit, name));
     if (config.workers) steps.push_back(step_to_update_workers(config));
-    steps.emplace_back("watch the result with `bellwether status`");
+    steps.push_back("run `bellwether status --wait 2m` on " + protocol::joined_in_full(names) +
+                    ", and stop no other host until that has succeeded");
     return steps;
 }
 
@@ -106,7 +108,7 @@ std::string warning_of_lost_majority() {
            protocol::manual::lost_majority;
 }
 
-NextSteps steps_after_removing(const MemberEdit& edit, const std::vector<std::string>& names) {
+NextSteps steps_after_removing(const MemberEdit& edit, const std::vector<std::string>& names, bool are_lost) {
     NextSteps steps;
     for (const std::string& name : names) steps.push_back(step_to_retire(edit, name));
     const bool keeps_majority = dangers_of_edit(edit).empty();
@@ -125,6 +127,8 @@ NextSteps steps_after_removing(const MemberEdit& edit, const std::vector<std::st
     }
     if (!keeps_majority) steps.insert(steps.begin(), warning_of_lost_majority());
     if (edit.after().workers) steps.push_back(step_to_update_workers(edit.after()));
+    if (are_lost && keeps_majority)
+        steps.emplace_back(R"(to replace a lost voter, go on with "One host is lost for good" in docs/recovery.md)");
     return steps;
 }
 
@@ -181,7 +185,7 @@ int remove_members(const MemberOptions& options) {
     MemberEdit edit{options.mesh};
     for (const std::string& name : options.names) edit.remove(name, options.lost);
     edit.write();
-    print_member_report(edit, options.names, steps_after_removing(edit, options.names), options.json);
+    print_member_report(edit, options.names, steps_after_removing(edit, options.names, options.lost), options.json);
     return exit_done;
 }
 

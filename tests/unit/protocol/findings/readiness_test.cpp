@@ -36,6 +36,26 @@ TEST(Readiness, NeedsAVoteAMajorityAndToBeHeard) {
     EXPECT_EQ(why_not_ready(status), "it has just started, and does not vote yet");
 }
 
+TEST(Readiness, OfTheLastNewVoterWaitsUntilALostOneIsRemoved) {
+    Status status = seen_mesh();
+    status.wanted_voters = {{1}, {2}};
+    status.has_joined_last = true;
+    EXPECT_EQ(why_not_ready(status), "");  // A voter that runs still helps the majority.
+    status.peers[1].heard_ago = 1min;
+    EXPECT_EQ(why_not_ready(as_received(status)), "the change of the voters has not removed charlie yet");
+    status.has_joined_last = false;
+    EXPECT_EQ(why_not_ready(status), "");
+}
+
+TEST(Readiness, OfTheMeshWaitsUntilTheLastListIsConfirmed) {
+    Status status = seen_mesh();
+    status.voter_list = status.wanted_voters = {{1}, {2}, {3}};
+    status.change = "waits";
+    EXPECT_THAT(what_is_missing(status), ::testing::ElementsAre("the change of the voters waits"));
+    status.wanted_voters.push_back({4});  // A script may restart the old voters before it starts the new one.
+    EXPECT_THAT(what_is_missing(status), ::testing::IsEmpty());
+}
+
 TEST(Readiness, OfAnObserverNeedsOnlyAMajorityUnlessItIsToVote) {
     Status status = seen_mesh();
     status.self = {9};

@@ -91,7 +91,8 @@ TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
         R"("refused_messages":0,"namesakes":[],"waiting_for_restart":[],"refused_reload":"",)"
         R"("tables_without_room":[],"stays_drained":false,"unfit":true,)"
         R"("health":"unsure","check":"no answer","voter_list":[],"voter_list_ids":[],"wanted_voters":[],)"
-        R"("wanted_voters_ids":[],"change":"","first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
+        R"("wanted_voters_ids":[],"change":"","joined_last":false,)"
+        R"("first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
         R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
         R"("unreached":[],"unreached_ids":[],"troubles":[],"unix_s":0,"job_records":0,"shard_sets":[],)"
         R"("losses":[],"elections":[],"peers":[],"jobs":[],"pauses":[],"forgotten":[],"work":[],"tells_of_work":false,)"
@@ -141,6 +142,7 @@ TEST(StatusCodec, APeerIsShownWithWhomItHears) {
                          R"("draining":true,"unfit":true,"version":"0.2.0","own_priority":7,)"
                          R"("knows_later_life":false,"failing_jobs":[],"hindered_jobs":[],"other_mesh":false,)"
                          R"("rival_list":false,"voter_list":[],"voter_list_ids":[],)"
+                         R"("wanted_voters":[],"wanted_voters_ids":[],)"
                          R"("unreached":[],"unreached_ids":[],"troubles":[],"crashes":0,"unix_s":0,)"
                          R"("link_fault":"none","unlisted":false,"silent":false,"heard_elsewhere":false})"))
         << shown(status);
