@@ -48,6 +48,10 @@ versions_known_to() {
         peer_version=$(printf '%s\n' "$peer" | value_of version)
         echo "${peer_version:-unknown} ${peer%%\"*}"
     done
+    # A daemon that refuses old peers and workers does not hear them, but names them.
+    printf '%s\n' "$status" | sed -n 's/^\([^"]*\)".*"version":"\([^"]*\)".*"link_fault":"too_old".*/\2 \1/p' |
+        sed 's/^ /unknown /'
+    printf '%s\n' "$status" | sed -n 's/.*"code":"worker_too_old","text":"\([^ "]*\) (version \([^)]*\)).*/\2 the worker \1/p'
     ask workers "$run_dir" | sed -n 's/^\([^"]*\)".*"version":"\([^"]*\)".*/\2 the worker \1/p'
 }
 

@@ -84,6 +84,7 @@ PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
     seen.is_heard_elsewhere = (seen.is_silent || !is_received(host, peer, now)) && is_heard_elsewhere(host, peer, now);
     seen.is_unlisted = member == nullptr;
     seen.voter_list = peer.last.voters;
+    seen.wanted_voters = peer.last.wanted;
     seen.report = peer.last.report;
     seen.serves_workers = peer.last.serves_workers;
     if (is_received(host, peer, now)) add_remarks(seen, host, peer, now);
@@ -194,6 +195,7 @@ Status Node::status(Time now, const std::optional<ElectionName>& only) const {
         .refused_messages = refused_};
     status.voter_list = host_.listed_voters();
     status.wanted_voters = host_.wanted_voters;
+    status.has_joined_last = host_.has_joined_last;
     status.established = host_.setup.established;
     status.report = report();
     status.tables_without_room = tables_without_room();

@@ -47,13 +47,17 @@ void Host::change(const Setup& next) {
     assert(next.self == setup.self);
     setup = next;
     liveness.change(setup.params);
+    has_joined_last = has_joined_last && wanted_voters == setup.voters();
     wanted_voters = setup.voters();
     liveness.listen_to(voters_to_hear());
     note_metadata();
 }
 
 void Host::go_by(const Membership& list) {
+    const bool joins = has_joined_last || !membership.has(self.node);
     membership = list;
+    has_joined_last = joins && list.has(self.node) && listed_voters() != wanted_voters &&
+                      std::ranges::includes(listed_voters(), wanted_voters);
     mark = membership.mark();
     quorum = Quorum{membership};
     liveness.listen_to(voters_to_hear());

@@ -45,7 +45,9 @@ public:
     Time drained_until;  // never: until an operator ends it, also over restarts.
     Condition condition;  // By the operator's check.
     bool leaving = false;
+    bool has_joined_last = false;  // It was the last new voter of a change that has voters left to remove.
     bool may_change_voters = false;  // A majority of the list has read the same other voters from its files.
+    bool misses_leader = false;  // During a change: a voter supports a node that this one does not hear (14.13).
     bool is_to_go =
         false;  // It is a voter, and is to be none: by its own file, or that of the node that changes the list.
     bool leaving_at_once = false;  // Asked for again: processes have no time to stop any more.
@@ -139,8 +141,9 @@ public:
     [[nodiscard]] Paused pause_of(const ElectionName& election) const;  // By its own records.
     [[nodiscard]] bool draining() const { return now < drained_until; }
     [[nodiscard]] bool stays_drained() const { return drained_until == never; }
+    [[nodiscard]] bool may_take_step() const { return may_change_voters && !misses_leader; }
     [[nodiscard]] bool is_list_unfinished() const {
-        return may_change_voters || (is_voter && membership.phase == just_made);
+        return may_take_step() || (is_voter && membership.phase == just_made);
     }
     void change(const Setup& next);
     void go_by(const Membership& list);

@@ -177,7 +177,7 @@ struct Revoke {
 
 // There is no such session (any more). Reasons: node_stands, observer, limit, leaving, unknown, exists, forbidden,
 // silent, stopped, bad_request; with `once` also done, overlap, clock, interrupted, other_command, unable; with `again`
-// running, no_run, old_voters; with `makes_up` running, old_voters, succeeded, not_known, not_past, ambiguous.
+// running, no_run; with `makes_up` running, succeeded, not_known, not_past, ambiguous.
 struct Refused {
     std::string reason{};
     std::string text{};

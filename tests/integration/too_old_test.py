@@ -5,7 +5,7 @@ import tempfile
 from pathlib import Path
 
 import harness
-from harness import BIN, holds, until
+from harness import BIN, ROOT, holds, until
 from harness.places import RELEASES
 
 
@@ -23,6 +23,11 @@ def install(programs, *nodes):
         node.stop()
         node.bin = programs
         node.start()
+
+
+def named_by_installers(node):
+    script = (ROOT / "packaging/old_daemons.sh").read_text() + f"versions_known_to {node.daemon.pid} | too_old"
+    return node.run("sh", "-c", script, env={"bin": str(node.bin)}).out.splitlines()
 
 
 class _BesideOldVoters(harness.TestCase):
@@ -53,6 +58,7 @@ class ARollThatSkipsReleases(_BesideOldVoters):
         self.assertNotRegex(shown, "start the (missing|daemon of)|never heard")
         self.assertNotEqual(c.cli("status", "--ready", status=None).status, 0)
         self.assertIn("(a): its daemon (version 0.11.0) is too old", c.log())
+        self.assertEqual(named_by_installers(c), ["0.11.0 a", "0.11.0 b"])
         self.assertEqual(self.service.working(on=a).token, self.first.token)
 
     def test_it_doubles_no_work_if_the_operator_goes_on(self):
@@ -107,6 +113,7 @@ class Workers(_BesideOldVoters):
         self.assertIn("w (version 0.11.0)", a.until_finding("worker_too_old")["sentence"])
         holds(lambda: [each["code"] for each in a.findings()] == ["worker_too_old"], "it is told once", 3)
         self.assertEqual(service.acts(), [])
+        self.assertEqual(named_by_installers(a), ["0.11.0 the worker w"])
         install(BIN, worker)
         service.working(on=worker)
         until(lambda: not any(each["code"] == "worker_too_old" for each in a.findings()), "the finding ends")

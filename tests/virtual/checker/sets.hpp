@@ -1,8 +1,8 @@
 // What must hold of a set of shards, as seen from outside by its processes and on the wires (docs/internals/rules.md,
 // section 20). The counts are those of the processes: what a node remarks about them is not believed here.
 //
-//   S15  No work begins beside work under another count. With older voters that holds only if its host has heard
-//        the other claim, and the host of the higher count tells its work to stop once it hears the lower one.
+//   S15  No work begins beside work under another count. If both have begun, the host of the higher count tells its
+//        work to stop once it hears the lower one.
 //   L10  At rest each shard of one count has an owner, no other count is worked, and the shares are even.
 #pragma once
 

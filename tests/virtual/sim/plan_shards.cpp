@@ -163,6 +163,10 @@ private:
 void add_shards(Plan& plan) {
     // The processes of a machine that goes back to its snapshot would have to go back with it.
     if (std::ranges::count(plan.faults, FaultKind::revert, &Fault::kind) > 0) return;
+    // With many elections, a vote often waits for the write before it. No leader is promised unless two fit a lease.
+    const auto lease_of = [](const NodePlan& node) { return node.setup.params.lease; };
+    const Duration slowest_write = lease_of(std::ranges::min(plan.nodes, {}, lease_of)) / 3;
+    for (NodePlan& node : plan.nodes) node.write_latency = std::min(node.write_latency, slowest_write);
     ShardPlanner{plan}.draw();
     plan.sort_faults();
 }
