@@ -25,6 +25,7 @@ type Leadership struct {
 	validUntil atomic.Int64 // The last deadline that the work was shown.
 	askedAt    atomic.Int64
 	reason     atomic.Value
+	hasVigil   bool // A vigil decides when it expires.
 
 	hasAsked    atomic.Bool
 	onFirstSign func() // It runs in a goroutine of its own, and may be nil.
@@ -42,7 +43,8 @@ func newLeadership(ctx context.Context, grant event, slot int64) *Leadership {
 }
 
 // MayAct reports whether the next step may begin. Ask it right before each step: it reads the clock, while the
-// context can end late after a pause. Once false, it stays false.
+// context can end late after a pause. Once false, it stays false. If a job or a lock has stalled beyond its deadline,
+// MayAct waits a moment for the next one.
 func (l *Leadership) MayAct() bool {
 	l.askedAt.Store(int64(platform.Now()))
 	if l.onFirstSign != nil && !l.hasAsked.Swap(true) {
@@ -59,8 +61,19 @@ func (l *Leadership) lasts() bool {
 	return l.ctx.Err() == nil
 }
 
-// TimeLeft is how long a step that has begun may go on. The daemon moves the deadline on while it can.
+// TimeLeft is how long a step that has begun may go on. The daemon moves the deadline on while it can. After a stall,
+// TimeLeft waits as MayAct does.
 func (l *Leadership) TimeLeft() time.Duration {
+	for {
+		if left := l.timeShown(); left > 0 || !l.hasVigil || l.ctx.Err() != nil {
+			return left
+		}
+		time.Sleep(time.Millisecond)
+	}
+}
+
+// timeShown is TimeLeft without the wait.
+func (l *Leadership) timeShown() time.Duration {
 	stopAt := time.Duration(l.stopAt.Load()) // Before the clock: a pause between the two must not give a late yes.
 	if left := stopAt - platform.Now(); left > 0 {
 		return left

@@ -21,7 +21,8 @@ const (
 )
 
 // Once calls job unless another call, on any host, has started it in the present slot of the length per. It reports
-// whether the job ran here. Without an error, the job has succeeded here or has started elsewhere.
+// whether the job ran here. Without an error, the job has succeeded here or has started elsewhere. The mesh
+// records a job that returns while its daemon stops as interrupted, even if Once returns no error.
 func (e Election) Once(ctx context.Context, per time.Duration, job Work) (ran bool, err error) {
 	return e.OnceAt(ctx, time.Now().Add(early), per, job)
 }

@@ -105,7 +105,8 @@ public final class Election {
     /**
      * Ends a leadership, with the reason {@code stuck}, whose work has not called {@link Leadership#mayAct()} for so
      * long. The next leader begins when the last deadline has passed. A step that ignores the interrupt then goes on
-     * beside it, unless {@link #exitWhenStuck} is set.
+     * beside it, unless {@link #exitWhenStuck} is set. A process that cannot run at all keeps its job or lock for so
+     * long, too, and at least for {@code session_timeout}.
      *
      * @param stuckAfter longer than the longest step. By default there is no limit
      * @return an election with this setting
@@ -205,7 +206,8 @@ public final class Election {
      *
      * @param per the length of a slot. It divides an hour, divides a day, or is 1 to 7 whole days
      * @param job what is done once
-     * @return true if the job has succeeded here, also for the mesh; false if it has started elsewhere
+     * @return true if the job has succeeded here; false if it has started elsewhere. The mesh records that success too,
+     *     unless the daemon is stopping: the run then counts as interrupted
      * @throws BellwetherException in each other case
      */
     public boolean once(Duration per, Work job) {

@@ -16,14 +16,15 @@ public interface Leadership {
 
     /**
      * Ask this right before each step: it reads the clock, while the interrupt can come late after a pause. It is also
-     * the sign of life for {@link Election#stuckAfter}.
+     * the sign of life for {@link Election#stuckAfter}. If a job or a lock has stalled beyond its deadline, this waits
+     * a moment for the next one.
      *
      * @return whether the next step may begin. Once false, it stays false
      */
     boolean mayAct();
 
     /**
-     * The daemon moves the deadline on while it can.
+     * The daemon moves the deadline on while it can. After a stall, this waits as {@link #mayAct()} does.
      *
      * @return how long a step that has begun may go on
      */

@@ -55,6 +55,11 @@ final class Options {
         return "&reports_end=1" + (stuckAfter == FOR_EVER ? "" : "&reports_start=1");
     }
 
+    /** Tells the daemon that a blocked process keeps its job or lock for as long as work that hangs. */
+    String stuckAfterHeader() {
+        return "Stuck-After-Ms: " + (stuckAfter == FOR_EVER ? "never" : (stuckAfter - 1) / 1_000_000 + 1) + "\r\n";
+    }
+
     static String seconds(long nanos) {
         return BigDecimal.valueOf(nanos, 9).stripTrailingZeros().toPlainString();
     }
