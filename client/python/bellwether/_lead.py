@@ -436,7 +436,9 @@ class Lead(Leadership):
     def _hear_as_leader(self, session: Session, heard: dict[str, Any]) -> None:
         event = heard["event"]
         if event == "extended" and heard["token"] == self.token:
-            self._extend(*session.deadlines(heard))
+            self._extend(*session.deadlines(heard, has_begun=True))
+        elif event == "alive":
+            self._extension_due = session.due_after_alive(self._extension_due)
         elif event in ("granted", "extended"):
             self._note_newer_token(heard)
         elif event == "revoke":
