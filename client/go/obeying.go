@@ -73,3 +73,15 @@ func isWorthLogging(ctx context.Context, reason string, err error) bool {
 	}
 	return err != nil && !isOnly(err, isCutOff) && !obeys(ctx, reason, err)
 }
+
+// isBare reports whether work that had to stop has added nothing to its cancellation. Any further text may name a
+// failure, also in an error that wraps the cancellation.
+func isBare(ctx context.Context, reason string, err error) bool {
+	switch typed := err.(type) {
+	case *interruptedError:
+		return (!typed.isLoss || reason != "") && isBare(ctx, reason, typed.ofWork)
+	case *url.Error:
+		return errors.Is(typed.Err, context.Canceled) || errors.Is(typed.Err, causeOf(ctx))
+	}
+	return err == nil || err == context.Canceled || err == ctx.Err() || isSignal(err)
+}

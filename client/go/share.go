@@ -275,6 +275,8 @@ func (s *share) run(at *seat, t *term) {
 	}
 	if err != nil && (outcome != nil || isWorthLogging(s.ctx, t.lead.Reason(), err)) {
 		s.election.logf("the work of shard %d has failed: %v", at.shard, err)
+	} else if !isBare(s.ctx, t.lead.Reason(), err) {
+		s.election.logf("the work of shard %d was asked to stop, and has returned: %v", at.shard, err)
 	}
 }
 

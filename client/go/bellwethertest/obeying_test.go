@@ -18,6 +18,7 @@ import (
 // An outerWork is a service or a shard that leads. The test plays its work: it reads ctx, and then calls end.
 type outerWork struct {
 	ctx    context.Context
+	asked  string // How the line begins that logs a result which is no sure failure.
 	revoke func()
 	end    func(result error) (logged string)
 }
@@ -35,14 +36,17 @@ func startOuterWork(t *testing.T, ctx context.Context, isShard bool) outerWork {
 	}
 	var token uint64
 	var ended <-chan error
+	name := "the work"
 	if isShard {
+		name += " of shard 0"
 		ended = aside(func() error { return election.LeadShards(ctx, 1, work) })
 		token = node.GrantShard(0)
 	} else {
 		ended = aside(func() error { return election.Lead(ctx, work) })
 		token = node.Grant()
 	}
-	return outerWork{<-contexts, func() { node.Revoke(token, "drain") }, func(result error) string {
+	asked := "bellwether: orders: " + name + " was asked to stop, and has returned: "
+	return outerWork{<-contexts, asked, func() { node.Revoke(token, "drain") }, func(result error) string {
 		results <- result
 		if node.AwaitStopped(token) == 1 {
 			election.Log.Print("the mesh was told of a failure")
@@ -80,7 +84,7 @@ func forEachOuterWork(t *testing.T, test func(t *testing.T, isShard bool, take c
 	}
 }
 
-func TestWorkThatPassesOnItsCancellationThroughAnInnerCallLogsNothing(t *testing.T) {
+func TestWorkThatPassesOnItsCancellationThroughAnInnerCallHasNotFailed(t *testing.T) {
 	forEachOuterWork(t, func(t *testing.T, isShard bool, take call) {
 		for _, finish := range []func(context.Context) error{
 			func(context.Context) error { return nil },
@@ -103,11 +107,42 @@ func TestWorkThatPassesOnItsCancellationThroughAnInnerCallLogsNothing(t *testing
 					<-outer.ctx.Done()
 				}
 				expectError(t, err, bellwether.ErrInterrupted, "")
-				expect(t, outer.end(fmt.Errorf("the step: %w", err)), "")
+				expect(t, outer.end(fmt.Errorf("the step: %w", err)), outer.asked+"the step: "+err.Error()+"\n")
 				cancel()
 			}
 		}
 	})
+}
+
+// A joined matches two errors, as that of errors.Join does since Go 1.20.
+type joined []error
+
+func (j joined) Error() string        { return fmt.Sprint(j[0], "; ", j[1]) }
+func (j joined) Is(target error) bool { return errors.Is(j[0], target) || errors.Is(j[1], target) }
+
+func TestAFailureAtAStopIsLoggedInEachShapeAndTheBareCancellationIsNot(t *testing.T) {
+	full := errors.New("disk full")
+	for _, result := range []error{
+		nil, context.Canceled, full, joined{context.Canceled, full},
+		fmt.Errorf("%w; the last batch: %v", context.Canceled, full), fmt.Errorf("%v: %w", full, context.Canceled),
+	} {
+		for _, isShard := range []bool{false, true} {
+			for _, isDrained := range []bool{false, true} {
+				ctx, cancel := context.WithCancel(context.Background())
+				outer := startOuterWork(t, ctx, isShard)
+				if isDrained {
+					outer.revoke()
+				} else {
+					cancel()
+				}
+				<-outer.ctx.Done()
+				logged := outer.end(result)
+				expect(t, logged == "", result == nil || result == context.Canceled)
+				expect(t, strings.Count(logged, "disk full"), strings.Count(logged, "\n"))
+				cancel()
+			}
+		}
+	}
 }
 
 func TestAStopOfTheDaemonIsNoFailureIfTheOuterWorkHearsOfItAfterItsReturn(t *testing.T) {
