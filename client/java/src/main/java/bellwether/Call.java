@@ -180,7 +180,7 @@ public final class Call implements AutoCloseable {
      * never returns, and the work may wait for that thread, so the wait then has a limit.
      */
     void awaitAtExit(long since) throws InterruptedException {
-        if (waitForWork(since, routine.grace.nanos() + Candidacy.LONGEST_PARTING)) return;
+        if (waitForWork(since, routine.grace.atLeaving() + Candidacy.LONGEST_PARTING)) return;
         while (Exit.isBySignal() && ended.getCount() > 0 && !Exit.isCalledByProgram()) {
             if (waitForWork(System.nanoTime(), Candidacy.LONGEST_PARTING)) return;
         }

@@ -144,15 +144,15 @@ public final class Election {
      * allows no grace. The call fails with {@code bad_request} if the daemon cannot wait so long.
      *
      * @param grace up to 1 h, or more than 1 s below a {@code handover_timeout} that the file sets. By default,
-     *     {@code once} has 25 s, or as much of that as the daemon gives; other work has none, but see {@link #lock} for
-     *     SIGTERM
+     *     {@code once} has 25 s, or as much of that as the daemon gives. {@code lead} and shards have 8 s, but none at
+     *     SIGTERM or {@link Call#close()}. A lock has none, but see {@link #lock} for SIGTERM
      * @return an election with this setting
      */
     public Election grace(Duration grace) {
         if (grace.isNegative() || grace.compareTo(LONGEST_HANDOVER) > 0) {
             throw new IllegalArgumentException("grace must be from 0 to 1 h, or below handover_timeout, not " + grace);
         }
-        return with(copy -> copy.grace = new Grace(grace.toNanos(), true));
+        return with(copy -> copy.grace = new Grace(grace.toNanos(), Grace.Kind.NAMED));
     }
 
     /**

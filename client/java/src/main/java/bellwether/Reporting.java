@@ -4,8 +4,8 @@ package bellwether;
 abstract class Reporting extends Single {
     private Reports reports; // Null unless a run is under way, and the daemon takes its reports.
 
-    Reporting(Options options) {
-        super(options, Grace.NONE);
+    Reporting(Options options, Grace byDefault) {
+        super(options, byDefault);
     }
 
     /** Follows the work to its end, and ends the session. Returns whether the daemon has taken the token back. */

@@ -5,7 +5,7 @@ final class Service extends Reporting {
     private final AsyncWork work;
 
     Service(Options options, AsyncWork work) {
-        super(options);
+        super(options, Grace.OF_SERVICE);
         this.work = work;
     }
 
