@@ -2,7 +2,9 @@
 
 #include <sys/mman.h>
 
+#include <chrono>
 #include <new>
+#include <thread>
 
 #include "client/clock.hpp"
 
@@ -26,11 +28,27 @@ std::shared_ptr<Content> new_page() {
 }  // namespace
 
 bool Guard::may_act() const noexcept {
-    // Read the clock last: if the thread is paused before that, the answer becomes false, and is never a late true.
-    const Time until{Duration{content_->valid_until_ns.load(std::memory_order_acquire)}};
-    const Time clock{Duration{content_->clock_ns.load(std::memory_order_relaxed)}};
-    const Time time = now();
-    return clock <= time && time < until;
+    for (;;) {
+        // Read the clock last: if the thread is paused before that, the answer is never a late true.
+        const Time until{Duration{content_->valid_until_ns.load(std::memory_order_acquire)}};
+        const Time clock{Duration{content_->clock_ns.load(std::memory_order_relaxed)}};
+        const Time time = now();
+        if (time < until) return clock <= time;
+        if (until == Time{} || !wait_for_session(time)) return false;
+    }
+}
+
+// After a stall of the process, this thread may run before the one that reads the extensions. Waits a moment, or
+// returns false if the session has had its time.
+bool Guard::wait_for_session(Time time) const noexcept {
+    const std::int64_t ns = time.time_since_epoch().count();
+    const std::int64_t patience = content_->patience_ns;
+    if (patience == 0) return false;
+    std::int64_t waits_until = 0;
+    const bool is_first = content_->waits_until_ns.compare_exchange_strong(waits_until, ns + patience);
+    if (!is_first && ns >= waits_until) return false;
+    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+    return true;
 }
 
 Token Guard::token() const noexcept {
@@ -56,8 +74,11 @@ void Mandate::give(Token token, Time clock, Time valid_until) {
     }
     content_->clock_ns.store(clock.time_since_epoch().count(), std::memory_order_relaxed);
     content_->valid_until_ns.store(valid_until.time_since_epoch().count(), std::memory_order_release);
+    content_->waits_until_ns = 0;
 }
 
 void Mandate::withdraw() { content_->valid_until_ns.store(0, std::memory_order_release); }
+
+void Mandate::let_guards_wait(Duration patience) { content_->patience_ns = patience.count(); }
 
 }  // namespace bellwether::client

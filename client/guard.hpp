@@ -1,6 +1,7 @@
 // Answers "May I act as the leader now?" within nanoseconds, on any thread. It only reads the clock and memory, and
 // calls no other process. The answer is right even if the daemon has died or this process was stopped for an hour,
-// because it is calculated from a deadline.
+// because it is calculated from a deadline. Only under a lock or in a scheduled job may an answer take longer: when the
+// deadline has just passed, it waits up to half a second for the session, which may not have read its extensions yet.
 //
 //     if (guard.may_act()) write_to_the_database(guard.token());
 //
@@ -26,6 +27,10 @@ struct Content {
     // If the current time is before this, the process may not act: its clock is not that of the deadline.
     std::atomic<std::int64_t> clock_ns;
     std::atomic<std::uint64_t> token;
+    // How long a Guard waits for the session to extend or withdraw a deadline that has passed; 0: it does not wait.
+    std::atomic<std::int64_t> patience_ns;
+    // When that wait ends, as set by the first Guard that waits for this deadline; 0: none has waited.
+    mutable std::atomic<std::int64_t> waits_until_ns;
 };
 
 }  // namespace guard_page
@@ -47,6 +52,8 @@ private:
     friend class Mandate;
     explicit Guard(std::shared_ptr<const guard_page::Content> content) : content_{std::move(content)} {}
 
+    [[nodiscard]] bool wait_for_session(protocol::Time time) const noexcept;
+
     std::shared_ptr<const guard_page::Content> content_;
 };
 
@@ -62,6 +69,8 @@ public:
     // deadline.
     void give(protocol::Token token, protocol::Time clock, protocol::Time valid_until);
     void withdraw();
+    // From now on a Guard that finds the deadline passed waits so long for give() or withdraw(), before it says no.
+    void let_guards_wait(protocol::Duration patience);
 
     [[nodiscard]] Guard guard() const { return Guard{content_}; }
 

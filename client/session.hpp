@@ -144,6 +144,9 @@ private:
         protocol::Token token;
         protocol::Time valid_until;
         bool stopping{};
+        // Of a lock or a job: how long this process must have run before it concludes that no extension has come.
+        protocol::Duration time_to_read{};
+        protocol::Time reads_since = protocol::never;  // When it first ran within that time before `valid_until`.
     };
 
     std::optional<SessionEvent> step();
@@ -153,6 +156,8 @@ private:
     std::optional<SessionEvent> connect(protocol::Time time);
     std::optional<SessionEvent> come_apart(protocol::Time time, std::string why, std::string reason = "");
     std::optional<SessionEvent> expire(protocol::Time time);
+    [[nodiscard]] protocol::Time next_look_at_deadline() const;
+    void note_deadline(protocol::Time clock, protocol::Time valid_until);
 
     std::optional<SessionEvent> on(const protocol::session::Challenge& challenge);
     std::optional<SessionEvent> on(const Joined& joined);

@@ -8,11 +8,13 @@
 
 #include <filesystem>
 #include <functional>
+#include <future>
 #include <map>
 #include <memory>
 #include <new>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "client/clock.hpp"
@@ -118,6 +120,36 @@ TEST_F(SessionInRealTime, AnExtensionMovesTheDeadline) {
     const auto extended = await<Extended>();
     EXPECT_EQ(extended->token, first);
     EXPECT_EQ(session_->guard().valid_until(), extended->valid_until);
+}
+
+class LockInRealTime : public SessionInRealTime {
+protected:
+    // The process gets the lock, and then stands still beyond its deadline.
+    void stall_under_lock() {
+        const session::Campaign lock{.election = election_, .is_lock = true};
+        session_ = std::make_unique<Session>(context_, run_dir_, lock);
+        ASSERT_TRUE(await<Joined>());
+        node_->grant(first, 2s);
+        ASSERT_TRUE(await<Granted>());
+        std::this_thread::sleep_for(2100ms);
+    }
+};
+
+TEST_F(LockInRealTime, GoesOnAfterAStallIfAnExtensionIsOnItsWay) {
+    stall_under_lock();
+    auto answer = std::async(std::launch::async, [guard = session_->guard()] { return guard.may_act(); });
+    EXPECT_FALSE(session_->next(0ms));
+    node_->extend(first, 1h);
+    const auto event = session_->next(1min);
+    EXPECT_TRUE(event && std::holds_alternative<Extended>(*event));
+    EXPECT_TRUE(answer.get());
+}
+
+TEST_F(LockInRealTime, AllowsNoStepAfterAStallIfTheDaemonHasStalledToo) {
+    stall_under_lock();
+    EXPECT_FALSE(session_->guard().may_act());
+    EXPECT_EQ(await<Lost>(), Lost{first});
+    EXPECT_FALSE(session_->guard().may_act());
 }
 
 TEST_F(SessionInRealTime, IsLostAtTheDeadlineByItself) {
