@@ -194,7 +194,8 @@ Daemon::Daemon(const Config& config, const NodeConfig& self, const Directories& 
                      .local_api = local_api_,
                      .health = health_,
                      .signals = signals_,
-                     .supervisor = supervisor_}) {
+                     .supervisor = supervisor_,
+                     .waits_for_work = !orders.stops_at_once}) {
     own_keys_.reset();
     ids_.remember(config, self);
     log_start(directories);

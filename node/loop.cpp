@@ -27,6 +27,10 @@ constexpr Duration tidy_every = 5s;
 constexpr Duration inspect_every = 200ms;
 constexpr Duration leaving_allowance = 5s;  // Added to the time for the hand-over itself.
 
+// How long a stop lets jobs and locks go on if no service manager can be asked for time. Any other supervisor may kill
+// the daemon after 10 s, as Docker does, and the usual grace of `run` must fit in before that.
+constexpr Duration wait_without_manager = 4s;
+
 // From the end of the quarantine until the peers have heard of it, and so count on this voter in a hand-over.
 constexpr Duration time_to_be_heard = 100ms;
 constexpr Duration starting_allowance = 30s;  // Added to the quarantine, for a host that is busy with its boot.
@@ -205,6 +209,10 @@ void Loop::take_local() {
 void Loop::keep_deadlines() {
     if (parts_.core.next_deadline() <= now_) step(protocol::Deadline{});
     parts_.station.settle(*this);
+    if (waits_end_at_ <= now_) {
+        waits_end_at_ = protocol::never;
+        plan_end_of_shutdown({});  // A lock that was granted meanwhile may have a longer grace.
+    }
     if (leaves_at_ <= now_) {
         end_ = restarts_ ? End::outlived : is_hurried_ ? End::forced : End::left;
     } else if (shutdown_due_ <= now_) {
@@ -226,7 +234,7 @@ void Loop::keep_deadlines() {
         (void)heap_.tidy();
         parts_.local_api.stay_reachable();
     }
-    due_ = std::min({parts_.core.next_deadline(), leaves_at_, shutdown_due_, ready_at_, next_watchdog_});
+    due_ = std::min({parts_.core.next_deadline(), leaves_at_, waits_end_at_, shutdown_due_, ready_at_, next_watchdog_});
 }
 
 // As a rule after the messages and announcements of the turn, so that they do not wait. A peer that has come or gone is
@@ -237,22 +245,48 @@ void Loop::write_log() {
         protocol::Status brief = parts_.core.brief_status(now_, {});
         parts_.station.add_connections_to(brief);
         mesh_log_.see(brief);
+        if (waits_end_at_ != protocol::never) log_wait_for_work(brief.report);
     }
     decisions_.write([this](const protocol::RoleChange& change) { return parts_.station.will_log(change); });
 }
 
 void Loop::begin_shutdown(bool is_broken) {
+    const bool waits = parts_.waits_for_work && !is_broken;
+    const Duration for_jobs = parts_.supervisor.listens() ? protocol::longest_wait_at_stop : wait_without_manager;
+    if (waits) waits_end_at_ = now_ + protocol::longest_wait_at_stop;
+    plan_end_of_shutdown(waits ? protocol::longest_wait_at_stop : 0s);
+    step(protocol::Command{.id = own_command,
+                           .kind = protocol::CommandKind::shutdown,
+                           .hold = waits ? for_jobs : 0s,
+                           .is_broken = is_broken});
+    next_look_at_mesh_ = now_;
+}
+
+// The last hand-over may begin only after `wait`.
+void Loop::plan_end_of_shutdown(Duration wait) {
     // Work that does not stop in time may act until its last deadline, which is up to a lease later (17.8).
-    const Duration longest = longest_handover(parts_.core.status(moment())) + setup_.params.lease + leaving_allowance;
+    const Duration longest =
+        wait + longest_handover(parts_.core.status(moment())) + setup_.params.lease + leaving_allowance;
     // Without this, the service manager may kill the daemon during a hand-over that takes longer than its own timeout.
     parts_.supervisor.tell("STOPPING=1\nSTATUS=\n" + request_for_time(longest + leaving_allowance));
     shutdown_due_ = now_ + longest;
-    step(protocol::Command{.id = own_command, .kind = protocol::CommandKind::shutdown, .is_broken = is_broken});
+}
+
+void Loop::log_wait_for_work(const protocol::SelfReport& report) {
+    std::vector<protocol::Trouble> awaited = report.troubles;
+    std::erase_if(awaited, [](const auto& each) { return each.code != "stop_waits" && each.code != "revoke_ignored"; });
+    for (const protocol::Trouble& work : awaited) {
+        if (std::ranges::count(awaited_work_, work) > 0) continue;
+        spdlog::info("the stop waits, because {}; a second stop signal ends this wait", work.text);
+        parts_.supervisor.tell("STATUS=The stop waits, because " + work.text);
+    }
+    awaited_work_ = std::move(awaited);
 }
 
 void Loop::hurry() {
     if (std::exchange(is_hurried_, true)) return;
     spdlog::warn("told to stop a second time: exiting without waiting for processes to stop");
+    waits_end_at_ = protocol::never;
     shutdown_due_ = std::min(shutdown_due_, now_ + longest_without_handover);
     step(protocol::Command{.id = own_command, .kind = protocol::CommandKind::shutdown});
 }

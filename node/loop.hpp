@@ -35,6 +35,7 @@ public:
         HealthWatch& health;
         Signals& signals;
         const ServiceManager& supervisor;
+        bool waits_for_work = true;  // At a stop. With false, all work is asked to stop at once (11.18).
     };
 
     Loop(protocol::Setup setup, const Parts& parts);
@@ -68,6 +69,8 @@ private:
     void change(protocol::Setup setup, const HealthCheck& check) override;
     [[nodiscard]] protocol::jobs::Moment moment() const override { return {now_, time_of_day_}; }
     void begin_shutdown(bool is_broken);
+    void plan_end_of_shutdown(protocol::Duration wait);
+    void log_wait_for_work(const protocol::SelfReport& report);
     void hurry();
     [[nodiscard]] bool is_leaving() const { return shutdown_due_ != protocol::never; }
 
@@ -109,6 +112,8 @@ private:
     protocol::Time leaves_at_ = protocol::never;  // When the loop ends, once the node has left.
     bool restarts_ = false;  // Whether the node starts again with a new incarnation at that time.
     protocol::Time shutdown_due_ = protocol::never;  // The latest time for a shutdown to finish.
+    protocol::Time waits_end_at_ = protocol::never;  // When a shutdown waits for running work no longer.
+    std::vector<protocol::Trouble> awaited_work_;  // For which a shutdown waits, as logged last.
     protocol::Time ready_at_ = protocol::never;  // When the service manager is told that the start is over.
     protocol::Time next_watchdog_ = protocol::never;
     // Needs no wake-up of its own: the next turn after this time does it.

@@ -318,6 +318,7 @@ ExitStatus run_dev(Options options) {
     options.config = dev.config();
     options.bases = dev.bases();
     options.orders.skips_quarantine = dev.is_first_start();
+    options.orders.stops_at_once = true;
     std::cout << dev.welcome() << std::flush;
     return run(options);
 }

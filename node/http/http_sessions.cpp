@@ -84,6 +84,16 @@ EndOfRun end_of_run(const HttpRequest& request, protocol::Token token, const Sea
             .is_unasked = is_like_stop && parameter_of(request, "failure") == "unasked"};
 }
 
+// As in session::Alive; 0 without the header. Nothing if the header is wrong. A time above a day is as good as `never`.
+std::optional<protocol::Duration> stuck_after_of(const HttpRequest& request) {
+    if (request.stuck_after.empty()) return protocol::Duration{};
+    if (request.stuck_after == "never") return protocol::Duration::max();
+    const auto ms = read_number(request.stuck_after, 1, INT64_MAX);
+    if (!ms) return std::nullopt;
+    const bool is_limited = *ms <= protocol::max_hold / std::chrono::milliseconds{1};
+    return is_limited ? std::chrono::milliseconds{*ms} : protocol::Duration::max();
+}
+
 HttpReply no_such_stream() {
     return error(404, "no_session",
                  "no stream stands for this set with this secret: write ?secret= and that of `joined`");
@@ -137,9 +147,13 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
         const std::string objection = protocol::objection_to_shard(election, 0, wish.shards);
         if (!objection.empty()) return error(400, "bad_request", objection);
     }
+    const auto stuck_after = stuck_after_of(request);
+    if (!stuck_after) return error(400, "bad_request", "Stuck-After-Ms must be whole milliseconds above 0, or `never`");
+    if (wish.shards != 0 && !request.stuck_after.empty())
+        return error(400, "bad_request", "Stuck-After-Ms is not for shards: leave that header out");
     if (!start_of_process(process.pid)) process.pid = 0;  // /proc hides it, as with `hidepid`.
     const std::size_t most_unread = max_unread + wish.shards * unread_of_shard;
-    Seats seats{std::move(wish)};
+    Seats seats{std::move(wish), *stuck_after};
 
     const std::lock_guard lock{mutex_};
     const std::uint64_t key = last_key_ += protocol::max_shards;
@@ -271,7 +285,9 @@ void HttpSessions::flush() {
 
 void HttpSessions::keep_awake(protocol::Time now) {
     const std::lock_guard lock{mutex_};
-    for (auto& [key, lead] : leads_) perform(lead, lead.seats.tick(now, lead.stream->is_read()));
+    // The server notices a closed connection only when it writes, so lines that it has left unread must not stop that.
+    for (auto& [key, lead] : leads_)
+        perform(lead, lead.seats.tick(now, lead.stream->is_read() || lead.stream->is_closed()));
 }
 
 std::optional<HttpSessions::Holder> HttpSessions::holder_of(const HttpRequest& request, const ElectionName& election) {

@@ -22,8 +22,8 @@ constexpr std::uint8_t status_of_sigterm = 143;  // It ends the waits that the h
 
 }  // namespace
 
-Seats::Seats(session::Campaign campaign)
-    : campaign_{std::move(campaign)}, seats_(std::max<std::size_t>(campaign_.shards, 1)) {}
+Seats::Seats(session::Campaign campaign, protocol::Duration stuck_after)
+    : campaign_{std::move(campaign)}, stuck_after_{stuck_after}, seats_(std::max<std::size_t>(campaign_.shards, 1)) {}
 
 std::optional<Seats::Place> Seats::place_of(const protocol::ElectionName& election) const {
     if (!has_shards()) return election == campaign_.election ? std::optional<Place>{0} : std::nullopt;
@@ -98,6 +98,7 @@ Seats::Actions Seats::close() {
 Seats::Actions Seats::hear(Time now, Place place, const session::FromNode& message, bool has_read_all) {
     Seat& seat = seats_.at(place);
     if (seat.state != State::stands) return {};  // The message was under way when the session resigned.
+    if (has_read_all) note_grant_read();
     if (const auto* challenge = std::get_if<session::Challenge>(&message)) {
         actions_.emplace_back(Prove{place, challenge->nonce});
     } else if (std::holds_alternative<session::Joined>(message)) {
@@ -131,11 +132,15 @@ Seats::Actions Seats::flush(Time now, bool has_read_all) {
 }
 
 Seats::Actions Seats::tick(Time now, bool has_read_all) {
-    if (has_read_all) report_alive(now);
+    if (has_read_all) {
+        note_grant_read();  // Before `alive` is written: with a slow heartbeat, that line comes before any extension.
+        report_alive(now);
+    }
     for (Place place = 0; place < size(); ++place) {
         if (!is_leaving_ && now >= seats_[place].returns_at) stand(place);
     }
-    if (now >= wrote_at_ + alive_every) write(now, WriteAlive{});
+    // Unread lines would fill the socket of a blocked process within minutes, and the server would then close it.
+    if (has_read_all && now >= wrote_at_ + alive_every) write(now, WriteAlive{});
     return take_actions();
 }
 
@@ -223,6 +228,13 @@ void Seats::report_alive(Time now) {
         const State state = seats_[place].state;
         if (state == State::stands || state == State::hangs) say(place, session::Alive{});
     }
+}
+
+// A process that has not read its grant has begun nothing, so until then its silence ends the session as usual.
+void Seats::note_grant_read() {
+    Seat& seat = seats_.front();
+    if (stuck_after_ == protocol::Duration{} || seat.token == protocol::Token{}) return;
+    if (!std::exchange(seat.is_grant_read, true)) say(0, session::Alive{.stuck_after = stuck_after_});
 }
 
 void Seats::say(Place place, session::FromProcess message) {

@@ -58,8 +58,8 @@ public:
         protocol::Overrun overrun{};
     };
 
-    // There must be no objection to the shards of the campaign.
-    explicit Seats(protocol::session::Campaign campaign);
+    // There must be no objection to the shards of the campaign. `stuck_after` is as in session::Alive.
+    explicit Seats(protocol::session::Campaign campaign, protocol::Duration stuck_after = {});
 
     [[nodiscard]] const protocol::session::Campaign& campaign() const { return campaign_; }
     [[nodiscard]] bool has_shards() const { return campaign_.shards != 0; }
@@ -106,6 +106,7 @@ private:
         bool is_revoked = false;
         protocol::Time returns_at = protocol::never;
         protocol::Token overdue{};  // It was revoked, and `token` has replaced it before the process answered.
+        bool is_grant_read = false;
     };
 
     void stand(Place place);
@@ -116,6 +117,7 @@ private:
     void refuse(protocol::Time now, Place place, const protocol::session::Refused& refusal);
     void gather(protocol::Time now, Place place, const protocol::session::Extended& extended);
     void report_alive(protocol::Time now);
+    void note_grant_read();
 
     void say(Place place, protocol::session::FromProcess message);
     void pass_on(protocol::Time now, Place place, const protocol::session::FromNode& message);
@@ -124,6 +126,7 @@ private:
     [[nodiscard]] Actions take_actions();
 
     protocol::session::Campaign campaign_;
+    protocol::Duration stuck_after_;
     std::vector<Seat> seats_;
     std::uint64_t joins_ = 0;  // Of all seats, also after a rest.
     bool is_leaving_ = false;  // The process keeps the shards that it has, and stands for no other.

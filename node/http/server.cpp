@@ -149,6 +149,7 @@ struct HttpServer::Callbacks {
                             .path = path,
                             .host = in_lower_case(http_header(connection, MHD_HTTP_HEADER_HOST)),
                             .has_origin = http_header(connection, MHD_HTTP_HEADER_ORIGIN) != nullptr,
+                            .stuck_after = in_lower_case(http_header(connection, "Stuck-After-Ms")),
                             .body = exchange.body,
                             .connection = descriptor_of(connection),
                             .connected_at = beginning_of(connection),

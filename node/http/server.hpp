@@ -33,6 +33,7 @@ struct HttpRequest {
     std::map<std::string, std::string, std::less<>> query;
     std::string host;  // The header, in lower case; empty if there is none.
     bool has_origin{};  // The header, which browsers send with each POST.
+    std::string stuck_after{};  // The header Stuck-After-Ms, in lower case; empty if there is none.
     std::string body;
     int connection = -1;  // The descriptor, valid until the answer is returned.
     protocol::Time connected_at{};

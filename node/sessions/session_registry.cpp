@@ -206,8 +206,10 @@ void SessionRegistry::on(SessionId id, const session::FromProcess& message) {
                                              resign->killed_after, resign->overrun}});
     } else if (const auto* alive = std::get_if<session::Alive>(&message)) {
         const auto priority = sessions_.at(id).once ? std::nullopt : alive->priority;  // 19.2 sets that of a call.
-        report_({id, protocol::SessionAlive{
-                         .condition = alive->condition, .priority = priority, .has_started = alive->has_started}});
+        report_({id, protocol::SessionAlive{.condition = alive->condition,
+                                            .priority = priority,
+                                            .has_started = alive->has_started,
+                                            .stuck_after = alive->stuck_after}});
     } else {
         report_({id, protocol::SessionAlive{}});
     }

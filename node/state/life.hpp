@@ -17,6 +17,7 @@ struct StartOrders {
     bool adopt_voters = false;
     protocol::Token tokens_above{};  // The highest token that a resource has seen.
     bool skips_quarantine = false;  // Only for --dev, when no earlier life can have promised anything (6.3).
+    bool stops_at_once = false;  // Only for --dev: a stop does not wait for running work (11.18).
 };
 
 // Returns the record to store, based on the stored one. The list of voters stays as it is, unless `orders` say to adopt

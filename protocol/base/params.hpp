@@ -50,6 +50,9 @@ struct Params {
 // So long before the end of what a session was given the processes that it named are killed, to be gone by then.
 [[nodiscard]] inline Duration kill_margin(Duration lease) { return std::max<Duration>(10ms, lease / 10); }
 
+// 17.20. After a lease that was lost, work that no daemon can kill gets the next token so much later.
+[[nodiscard]] inline Duration step_margin(Duration lease) { return std::min<Duration>(lease / 2, 500ms); }
+
 // 17.14. So long before the end of a long lease the work is asked to stop; 0 for a short lease. The time to stop grows
 // more slowly than the lease, so that a longer lease never bears a shorter outage. It is 3.2 s from a lease of 15 s.
 [[nodiscard]] inline Duration stop_margin(Duration lease) {
@@ -93,6 +96,7 @@ inline constexpr Duration max_pause = std::chrono::days{365};  // The longest `-
 inline constexpr std::size_t max_pause_reason = 240;  // Bytes.
 inline constexpr Duration default_hold = 60s;
 inline constexpr Duration max_grace = 1h;  // A longer one needs a handover_timeout in the file.
+inline constexpr Duration longest_wait_at_stop = 5min;  // From the stop signal, apart from the grace (11.18, 11.19).
 inline constexpr Duration publish_spacing = 1ms;  // At most one heartbeat in this time.
 inline constexpr Duration idle_announcement = 1s;  // How often a node that does not lead repeats what it knows.
 inline constexpr Duration unheard_announcement = 8s;  // The same for a shard of another host, while no process listens.

@@ -63,16 +63,7 @@ std::string kills_among(const auto& elections) {
 void Node::on(const Command& command) {
     if (involves_worker(command)) return give_order(command);
     switch (command.kind) {
-        case CommandKind::shutdown:
-            if (host_.leaving) {
-                host_.leaving_at_once = true;
-                return;
-            }
-            host_.leaving = true;
-            host_.leaves_for = command.is_broken ? Reason::health : Reason::shutdown;
-            host_.publish_within({});
-            host_.decide({.rule = Rule::leaving});
-            return;
+        case CommandKind::shutdown: return begin_stop(command);
         case CommandKind::undrain: return undrain(command);
         case CommandKind::drain: return drain(command);
         case CommandKind::pause:
@@ -177,15 +168,6 @@ void Node::finish_drain() {
                                              : "drained: this node leads nothing";
     for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
         host_.actions.emplace_back(Answer{drain, true, "", done + kills_among(elections_)});
-    }
-}
-
-void Node::leave() {
-    const auto is_settled = [](const auto& e) { return e.second.is_settled(); };
-    if (host_.leaving && !left_ && std::all_of(elections_.begin(), elections_.end(), is_settled)) {
-        left_ = true;
-        published_at_ = long_ago;  // Its last heartbeat cannot wait: the others know of the clean stop by it.
-        host_.actions.emplace_back(Left{});
     }
 }
 

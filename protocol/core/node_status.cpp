@@ -158,8 +158,10 @@ SelfReport Node::report() const {
     };
     for (const Election* election : agenda_.shown_anew()) {
         if (election->has_ignored_revoke()) add("revoke_ignored", election->ignored_revoke_text());
+        if (election->has_silent_holder()) add("holder_silent", election->holder_text());
         if (election->keeps_service_from_its_name()) add("shard_name_taken", election->name().str());
     }
+    if (const std::string jobs = awaited_jobs(); !jobs.empty()) add("stop_waits", jobs);
     if (const std::string work = own_work_->resting_work(host_.now, host_.is_worker()); !work.empty())
         add("job_failed", work);
     return all;

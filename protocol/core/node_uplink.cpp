@@ -157,7 +157,7 @@ void Node::send_worker_heartbeats() {
         uplink_->list_age.renew();
     }
     for (const auto& [until, end] : uplink_->ends) own.ends.push_back(end);
-    if (!host_.leaving) own.works = own_work_->reports(host_.now);
+    if (!host_.stop.is_shown) own.works = own_work_->reports(host_.now);
 
     std::vector<ElectionView>& list = own.heartbeat.elections;
     list.reserve(elections_.size());

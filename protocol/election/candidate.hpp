@@ -36,6 +36,7 @@ struct Candidate {
     Reason reason{};  // The reason for the change of leader that this node announces if it wins.
     Duration hold{};  // After a win, no node of a higher priority takes the leadership from this one for this long.
     std::uint16_t shards{};  // Into how many shards the work is split, as the vote request says; 0: it is not split.
+    Time last_step_until = long_ago;  // By the grants so far, a step of a lost leader may run until then (17.20).
 
     // Counts the candidate's own vote if it is on disk by the deadline. The other voters then get `timeout` to answer.
     void count_own_vote(const Context& context, Duration timeout);
@@ -45,7 +46,7 @@ struct Candidate {
     // caller has checked that the voter supports this node, and that its vote has not run out (9.2).
     void count_support(const Heartbeat& news, const ElectionView& view, Sent echo, Duration worth);
     // Whether the campaign is over now, and how. `is_manned` is false in the cases of `CampaignEnd::unmanned`.
-    [[nodiscard]] CampaignEnd end(const Host& host, bool is_manned) const;
+    [[nodiscard]] CampaignEnd end(const Host& host, bool is_manned, bool has_to_leave) const;
 };
 
 }  // namespace bellwether::protocol

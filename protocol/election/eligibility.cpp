@@ -11,11 +11,11 @@ namespace bellwether::protocol {
 
 namespace {
 
-// Whether the first session asks for a lock that a scheduled job on this host may need. A drain waits for that job to
-// end, so it must not keep a lock from the job, or both would wait for each other. The daemon cannot tell which command
-// asks for a lock, so it takes each lock for a part of the job (19.17).
-bool may_be_lock_of_job(const Host& host, const Sessions& sessions) {
-    return host.finishes_job && sessions.is_lock_in_front();
+// Whether the first session asks for a lock that a scheduled job or the last step of a service on this host may need. A
+// drain or a stop waits for that work to end, so it must not keep a lock from the work, or both would wait for each
+// other. The daemon cannot tell which command asks for a lock, so it takes each lock for a part of that work (19.17).
+bool may_be_inner_lock(const Host& host, const Sessions& sessions) {
+    return host.finishes_work && sessions.is_lock_in_front();
 }
 
 }  // namespace
@@ -48,10 +48,26 @@ const Condition& Election::condition() const {
 }
 
 bool Election::is_drained() const {
-    return host_.draining() && name_ != voters_election() && !may_be_lock_of_job(host_, sessions_);
+    return host_.draining() && name_ != voters_election() && !may_be_inner_lock(host_, sessions_);
 }
 
-bool Election::leaves_voters() const { return host_.is_to_go && !may_be_lock_of_job(host_, sessions_); }
+bool Election::leaves_voters() const { return host_.is_to_go && !may_be_inner_lock(host_, sessions_); }
+
+// A lock does not count, or calls whose locks overlap could keep each other on this host for ever. Nor does a job whose
+// time at a stop is over: it may notice the stop only by a lock that it does not get.
+bool Election::may_need_lock() const {
+    if (!sessions_.has_living_holder() || sessions_.holds_lock()) return false;
+    if (runs_scheduled_job()) return !host_.leaving || host_.awaits_jobs();
+    return sessions_.holder()->stop_by != never || !leads_without_handover();
+}
+
+// A lock that was granted during the stop may be a part of a last step, so it goes on for as long as such a step does.
+bool Election::has_to_leave() const {
+    if (!host_.leaving) return false;
+    const bool is_inner = may_be_inner_lock(host_, sessions_);
+    if (!runs_job()) return !is_inner;
+    return !host_.awaits_jobs() && !(is_inner && sessions_.holder()->granted_at >= host_.stop.began_at);
+}
 
 // Another count of shards with which the same work was led within the last lease, if there is one. Two counts split the
 // work differently, so the first session must not lead beside the other count (20.2).
@@ -81,7 +97,7 @@ Eligibility Election::eligibility(bool as_last_resort) const {
     if (rival_count()) return {Eligible::no, Obstacle::other_count};
     if (!host_.is_possible_leader(host_.self.node)) return {Eligible::no, Obstacle::not_listed};
     if (name_ == voters_election() && !host_.is_list_unfinished()) return {Eligible::no, Obstacle::nothing_to_change};
-    if (host_.leaving) return {Eligible::no, Obstacle::leaving};
+    if (host_.leaving && !may_be_inner_lock(host_, sessions_)) return {Eligible::no, Obstacle::leaving};
     if (is_drained()) return {Eligible::no, Obstacle::drained};
     if (has_stepped_down() && !as_last_resort) return {Eligible::no, Obstacle::stepped_down};
     if (leaves_voters() && !as_last_resort) return {Eligible::no, Obstacle::to_leave_voters};

@@ -75,10 +75,16 @@ bool Election::has_ignored_revoke() const {
     return holder != nullptr && holder->end == SessionEnd::none && holder->session.has_ignored_revoke;
 }
 
-std::string Election::ignored_revoke_text() const {
+bool Election::has_silent_holder() const { return sessions_.has_living_holder() && sessions_.holder()->is_silent; }
+
+std::string Election::holder_text() const {
     const std::uint32_t pid = sessions_.holder()->session.pid;
     return "the process" + (pid == 0 ? "" : " " + std::to_string(pid)) + " that leads " + name_.str() + " on " +
-           host_.setup.own().name + " did not stop within " + text(handover_time());
+           host_.setup.own().name;
+}
+
+std::string Election::ignored_revoke_text() const {
+    return holder_text() + " did not stop within " + text(handover_time());
 }
 
 void Election::step_down(NodeId target, Duration hold, Requester requester) {

@@ -18,6 +18,20 @@ namespace {
 // Whether the holder has the token of the present leadership, and not one of a leadership that has ended.
 bool holds(const Holder& holder, const Leader* leader) { return leader != nullptr && holder.token == leader->token(); }
 
+// When the holder loses its token, unless it is heard again. A package names a longer time for a lock or a job, because
+// a process that cannot answer may still be at work (17.7, 17.18, 17.19).
+Time given_up_at(const Holder& holder, const Host& host) {
+    const Duration asked = holder.is_of_frozen_process ? Duration{} : holder.stuck_after;
+    if (asked == Duration::max()) return never;
+    return std::max(holder.session.heard_at, host.awake_since) + std::max(asked, host.setup.session_timeout);
+}
+
+// Whether the session waits for the last step of a leader that has lost its lease. `run` kills such a step, but a
+// package cannot, and a lock may pass between the two. A scheduled job never follows itself in one slot (17.20).
+bool waits_for_last_step(const Session& session) {
+    return session.is_lock || (session.is_of_package && !session.is_job);
+}
+
 }  // namespace
 
 bool works_on(const Holder& holder, const Leader& leader) {
@@ -92,6 +106,7 @@ void Holding::hear(const SessionEvent& event) {
     const bool resigns = std::holds_alternative<SessionResign>(event.news);
     if (alive != nullptr) {
         sessions_.hear(event.session, host_.now, alive->condition, alive->priority);
+        if (is_holder) holder->stuck_after = std::max(holder->stuck_after, alive->stuck_after);
         // The holder reports that its run has failed. It keeps the token, because parts of the work may still
         // act (17.15).
         if (const auto end = end_told_by(event); is_holder && end && is_failure(ending_of(*end)))
@@ -217,7 +232,9 @@ void Holding::end_silent_sessions() {
         tell(session, session::Refused{.reason = "silent", .text = "nothing was heard of it for too long"});
     };
     Holder* holder = sessions_.holder();
-    if (holder != nullptr && holder->end == SessionEnd::none && is_silent(holder->session.heard_at)) {
+    if (holder != nullptr) holder->is_silent = is_silent(holder->session.heard_at);
+    if (holder != nullptr && holder->end == SessionEnd::none && host_.now >= given_up_at(*holder, host_)) {
+        if (!sessions_.runs_job()) host_.frozen_processes.push_back(holder->session.pid);
         holder->end = SessionEnd::silent;
         refuse(holder->session.id);
     }
@@ -303,6 +320,9 @@ Holding::Grant Holding::grant(Time lease_until) {
     if (!has_time || leader.may_be_believed(context_)) {
         return Grant::none;
     }
+    if (host_.now < leader.last_step_until && waits_for_last_step(*sessions_.front())) {
+        return Grant::none;
+    }
     if (leader.has_held && leader.holder == max_holder) {
         return Grant::no_token_left;
     }
@@ -348,7 +368,11 @@ Holding::Stop Holding::stop(Reason reason, IfLate if_late) {
     if (holder->end != SessionEnd::none) {
         return Stop::awaited;
     }
-    holder->is_awaited = if_late == IfLate::is_awaited;
+    // No process can kill a step in a package, so a daemon that stops waits for its end. A limit in the file goes
+    // first (11.19).
+    const bool awaits_step = host_.awaits_steps() && holder->session.is_of_package && settings_.timeout_follows_grace;
+    holder->is_awaited = if_late == IfLate::is_awaited || awaits_step;
+    holder->session.has_ignored_revoke |= awaits_step && host_.now >= holder->stop_by;
     const Duration allowed = time_to_stop(settings_, holder->session.grace);
     const Time stop_by = host_.now + (host_.leaving_at_once ? Duration{} : allowed);
     const Duration extra = if_late == IfLate::leads_on ? time_to_give_back(holder->session, settings_, host_) : 0s;
@@ -396,6 +420,7 @@ Time next_session_deadline(const Host& host, const Sessions& sessions, const Lea
     if (leader != nullptr && !leader->handover) {
         // When the last announced deadline has passed, the next session may get a token.
         consider(leader->believed_until());
+        consider(leader->last_step_until);
         if (holder == nullptr && sessions.was_lock()) consider(leader->end_of_turn());
     }
     if (holder == nullptr) {
@@ -403,6 +428,7 @@ Time next_session_deadline(const Host& host, const Sessions& sessions, const Lea
     }
     if (holder->end == SessionEnd::none) {
         consider(silent_at(holder->session.heard_at));
+        consider(given_up_at(*holder, host));
         consider(holder->stop_by);
         if (holder->is_awaited && holder->session.is_of_package) consider(holder->stop_by + host.params().lease);
     }

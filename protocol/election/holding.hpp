@@ -50,7 +50,8 @@ public:
     // what happens to a holder that does not stop in time (17.8).
     //
     // With `leads_on`, the holder keeps the leadership, and the result is `ignored`. With `runs_out`, its deadline is
-    // no longer extended. With `is_awaited`, its deadline is extended until it has stopped.
+    // no longer extended. With `is_awaited`, its deadline is extended until it has stopped. So is that of a package
+    // while the daemon waits for steps before it stops (11.19).
     enum class IfLate : std::uint8_t { leads_on, runs_out, is_awaited };
     enum class Stop : std::uint8_t { done, awaited, ignored };
     [[nodiscard]] Stop stop(Reason reason, IfLate if_late);

@@ -48,6 +48,7 @@ struct Leader {
     // the token is still announced until the next grant (17.12).
     std::vector<std::uint8_t> metadata{};
     std::uint32_t metadata_version{};
+    Time last_step_until = long_ago;  // A step of a leader that lost its lease may run until then (17.20).
 
     [[nodiscard]] Token token() const { return token_of(term, holder); }
     // From then on, this host passes a lock on if another host waits for it, so that a busy host cannot keep the

@@ -28,6 +28,7 @@ void Election::check_lease() {
     // Work that outlasts its early stop still ends for the outage (17.14), but it may run on (24.10).
     const bool is_outage = leader->handover && leader->handover->reason == Reason::no_quorum;
     if (is_outage) sessions_.note_kill(killed_after(), Overrun::ran_on);
+    voter_.note_lost_lease(host_, until);
     let_go(is_outage ? Reason::no_quorum : Reason::lease_lost);
     if (soon_after_winning) {
         backoff_.fail(context());
@@ -91,14 +92,14 @@ void Election::drive_leading(Leader& leader) {
     if (leader.handover) {
         drive_handover(leader);
     }
-    if (takes_sessions() && leads_without_handover() && !host_.leaving && !host_.stands_aside()) {
+    if (takes_sessions() && leads_without_handover() && !has_to_leave() && !host_.stands_aside()) {
         drive_holding(leader);
     }
-    const bool waits_for_job = runs_job() && !host_.leaving;  // 19.7
+    const bool waits_for_job = runs_job() && !has_to_leave();  // 19.7
     if (was_handing_over || !leads_without_handover() || waits_for_job) {
         return;
     }
-    if (host_.leaving) {
+    if (has_to_leave()) {
         hand_over_to_leave(leader);
     } else if (const auto reason = reason_to_make_room()) {
         if (const NodeId heir = relief(); heir != nobody) {

@@ -28,6 +28,7 @@ void Sessions::hear(SessionId id, Time now, const std::optional<Condition>& cond
         session.stands_back &= !priority;
     };
     if (holder_ && holder_->session.id == id) {
+        holder_->is_of_frozen_process = false;
         return note(holder_->session);
     }
     const auto place = std::find_if(queue_.begin(), queue_.end(), [&](const Session& s) { return s.id == id; });
@@ -95,6 +96,8 @@ Holder& Sessions::grant(Token token, Time valid_until, Time now) {
     holder_->stop_by = never;
     holder_->killed = false;
     holder_->is_awaited = false;
+    holder_->granted_at = now;
+    holder_->stuck_after = {};
     return *holder_;
 }
 

@@ -58,7 +58,7 @@ struct Session {
     bool is_service{};
     std::uint16_t shards{};
     bool stands_back{};
-    std::uint32_t pid{};  // Only for messages to operators; 0: not known.
+    std::uint32_t pid{};  // For messages to operators, and to find the locks of a frozen process; 0: not known.
     // The session was told to stop, and has not answered in time. Only for reports to operators.
     bool has_ignored_revoke{};
     Duration grace{};  // How long the session's work may need to stop.
@@ -88,9 +88,15 @@ struct Holder {
     bool killed{};  // The daemon has killed the processes that the holder named, since it last sent a deadline.
     Time revoked_at{};  // When the holder was told to stop. Only for reports to operators.
     // The holder's deadline is extended even beyond `stop_by`, because the leader waits for the work to stop. That
-    // applies to paused work, to a scheduled job in an outage, and to a shard (one part of split work) over
-    // HTTP (17.8, 17.14, 24.3).
+    // applies to paused work, to a scheduled job in an outage, to a shard (one part of split work) over HTTP, and to a
+    // step in a package while the daemon stops (11.19, 17.8, 17.14, 24.3).
     bool is_awaited{};
+    Time granted_at{};
+    // The holder keeps its token through a silence of this length, if that is above `session_timeout` (17.18).
+    Duration stuck_after{};
+    // Since this holder of a lock was last heard, its process has lost a service for its silence (17.19).
+    bool is_of_frozen_process{};
+    bool is_silent{};  // The holder has been silent for `session_timeout`. Only for reports to operators.
 };
 
 class Sessions {
@@ -140,6 +146,7 @@ public:
     [[nodiscard]] bool runs_job() const { return runs_scheduled_job() || holds_lock(); }
     [[nodiscard]] bool runs_scheduled_job() const { return has_living_holder() && holder_->session.is_job; }
     [[nodiscard]] bool holds_lock() const { return has_living_holder() && holder_->session.is_lock; }
+    [[nodiscard]] bool has_living_holder() const { return holder_ && holder_->end == SessionEnd::none; }
     [[nodiscard]] bool is_lock_in_front() const { return front() != nullptr && front()->is_lock; }
     [[nodiscard]] bool was_lock() const { return was_lock_; }  // Whether the last token was granted to a lock.
     // Whether `speaker()` is a lock. If there is no such session: whether the last token was granted to a lock.
@@ -170,7 +177,6 @@ public:
 
 private:
     [[nodiscard]] std::deque<Session>::const_iterator next() const;
-    [[nodiscard]] bool has_living_holder() const { return holder_ && holder_->end == SessionEnd::none; }
 
     std::deque<Session> queue_;  // The sessions that wait, in the order in which they joined.
     std::optional<Holder> holder_;

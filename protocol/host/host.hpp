@@ -23,6 +23,16 @@ class Reception;
 // Whether answers to its campaigns, or its own writes, fail to come (7.17).
 enum class Doubt : std::uint8_t { none, raised, confirmed };
 
+// The waits of a daemon that was told to stop (11.18 to 11.20).
+struct StopWaits {
+    Time began_at = never;
+    Time jobs_until = long_ago;  // Running jobs and locks are asked to stop then.
+    Time steps_until = long_ago;  // Until then, a step in a package may outlast its grace.
+    // The heartbeats say `leaving`. While a job or a lock goes on they say `draining` instead, because the other hosts
+    // count a voter that leaves for no majority, and that wait may take minutes.
+    bool is_shown = false;
+};
+
 class Host {
 public:
     Host(Setup given, const Durable& stored, Time start);
@@ -39,7 +49,7 @@ public:
     Time now;
     Liveness liveness;
     Recovery recovery;
-    Term floor;                // In memory; on disk with the write that follows its change.
+    Term floor;  // In memory; on disk with the write that follows its change.
     Duration
         largest_promise;  // On disk like the floor: the own D or, until the quarantine is over, that of the last life.
     Time drained_until;  // never: until an operator ends it, also over restarts.
@@ -50,6 +60,7 @@ public:
         false;  // It is a voter, and is to be none: by its own file, or that of the node that changes the list.
     bool leaving_at_once = false;  // Asked for again: processes have no time to stop any more.
     Reason leaves_for = Reason::shutdown;
+    StopWaits stop;
     std::uint64_t clock_alarms = 0;
     std::uint64_t last_forgotten_seq = 0;  // An election that comes again under a forgotten name counts on from it.
     std::map<SessionId, ElectionName> sessions;  // All that are not over.
@@ -63,8 +74,11 @@ public:
     Reception* reception = nullptr;  // The table of workers, if it has served any in this life. The node owns it.
 
     MeshId stands_aside_for{};  // 14.15: another mesh that goes before its own, if it hears one.
-    // This host is drained or leaves the voters, and a scheduled job still runs here. That job may need a lock (19.17).
-    bool finishes_job = false;
+    // This host is drained, stops or leaves the voters, and a scheduled job or the last step of a service still runs
+    // here. That work may need a lock (19.17).
+    bool finishes_work = false;
+    // The pids of the processes that have lost a service in this step, because they were silent (17.19).
+    std::vector<std::uint32_t> frozen_processes;
 
     Actions actions;
     Time publish_by = never;  // When something is to be shown that has changed.
@@ -139,6 +153,8 @@ public:
     [[nodiscard]] Paused pause_of(const ElectionName& election) const;  // By its own records.
     [[nodiscard]] bool draining() const { return now < drained_until; }
     [[nodiscard]] bool stays_drained() const { return drained_until == never; }
+    [[nodiscard]] bool awaits_jobs() const { return now < stop.jobs_until; }
+    [[nodiscard]] bool awaits_steps() const { return now < stop.steps_until; }
     [[nodiscard]] bool is_list_unfinished() const {
         return may_change_voters || (is_voter && membership.phase == just_made);
     }

@@ -52,6 +52,7 @@ bool Jobs::take(Moment now, const Event& event) {
         take_order(*command);
         return true;
     }
+    if (const auto* command = std::get_if<Command>(&event)) is_stopping_ |= command->kind == CommandKind::shutdown;
     if (const auto* changed = std::get_if<Changed>(&event)) {
         setup_ = changed->setup;
         declared_ = declared_in(setup_);
@@ -106,7 +107,12 @@ bool Jobs::hear(const SessionEvent& event) {
         } else if (call->is_granted && resign->failure == session::Failure::stuck) {
             call->claim->record.details.reason = stopped_as_stuck;
         }
-        advance(*call, resign->exit_status ? Stage::ended : Stage::interrupted, resign->exit_status.value_or(0));
+        // At a reboot the program is told to stop too, and its job may return half done. `run` sees that signal, but a
+        // package does not (19.21).
+        const bool is_in_doubt = is_stopping_ && call->is_of_package && call->is_granted && resign->exit_status == 0;
+        if (is_in_doubt) call->claim->record.details.reason = returned_at_stop;
+        const bool has_ended = resign->exit_status && !is_in_doubt;
+        advance(*call, has_ended ? Stage::ended : Stage::interrupted, resign->exit_status.value_or(0));
         end(*call);
     } else {
         end(*call);
@@ -126,6 +132,7 @@ void Jobs::join(SessionId id, SessionJoin wish) {
             .command = once.command,
             .condition = wish.condition,
             .is_again = once.again || once.makes_up,
+            .is_of_package = wish.is_of_package,
             .why = {"not_leading", "the call has ended before its turn"}};
     if (once.makes_up) {
         call.make_up = {once.time.value_or(now_.time_of_day), once.time_form,

@@ -87,6 +87,7 @@ private:
         std::uint32_t round{};  // With `is_again`, 0 until the slot that it repeats is known.
         Condition condition{};  // Of the process.
         bool is_again{};
+        bool is_of_package{};
         std::optional<MakeUp> make_up{};  // With `is_again`, if it names its slot.
         std::optional<session::Granted> lease{};  // From the election, with the newest deadline.
         std::optional<Claim> claim{};
@@ -216,6 +217,7 @@ private:
     } own_;
     Time list_taken_at_ = long_ago;  // Since then this node goes by the voters of `own_`. A worker has 23.4 instead.
     bool stands_aside_ = false;  // Only to tell a call why it waits.
+    bool is_stopping_ = false;  // The daemon was told to stop.
     std::optional<RecordsCopied> copied_;  // As the state machine was told last.
     std::map<ElectionName, Token> leading_;  // As announced last.
     Time last_run_left_at_ = long_ago;  // The leader of a job has gone then.

@@ -40,6 +40,7 @@ struct Details {
 };
 inline constexpr std::string_view killed_for_memory = "out_of_memory";  // The reason of a run that ended so.
 inline constexpr std::string_view stopped_as_stuck = "stuck";
+inline constexpr std::string_view returned_at_stop = "returned";  // Without an error, while its daemon stopped.
 inline constexpr std::size_t max_reason_bytes = 32;
 inline constexpr std::size_t max_note_bytes = 240;
 

@@ -60,6 +60,7 @@ void add_run(JobStatus& job, const Outline& outline, const Records& records, Tok
     job.exit_status = run.exit_status;
     job.is_out_of_memory = run.details.reason == killed_for_memory;
     job.was_stuck = run.details.reason == stopped_as_stuck;
+    job.has_returned = run.details.reason == returned_at_stop;
     job.disagreement = disagreement_with(run, records, setup);
     for (const auto& [caller, call] : outline.last_calls) {
         if (call->details.reason == "unable" && call->slot.collides_with(run.slot) &&

@@ -84,6 +84,8 @@ struct Alive {
     std::optional<Condition> condition{};  // Nothing: as before.
     bool has_started{};  // The work for which it was granted a token: a scheduled job, or with `reports_start`.
     std::optional<Priority> priority{};  // It asks for this one from now on, and stands back no more.
+    // Only over HTTP: the process has read its grant, and keeps that token through a silence of this length.
+    Duration stuck_after{};
     friend bool operator==(const Alive&, const Alive&) = default;
 };
 

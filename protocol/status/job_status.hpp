@@ -31,6 +31,7 @@ struct JobStatus {
     bool is_uncertain{};  // This node does not know what a majority knows.
     bool is_out_of_memory{};  // The kernel has killed its last run.
     bool was_stuck{};  // Its last run gave no sign of life for too long.
+    bool has_returned{};  // Its last run is interrupted, because it returned without an error while its daemon stopped.
     // For `run --slot`: the slot of the last run, the missed one, and the one that an overdue job lacks. Each is "" if
     // such a call would be refused.
     std::string make_up_run{};

@@ -72,7 +72,9 @@ struct Command {
     CommandKind kind{};
     ElectionName election{};  // stepdown, transfer
     NodeId target{};        // The node that shall lead; of a stepdown it may be empty: any node will do.
-    Duration hold{};        // stepdown, transfer, drain: how long it is to last.
+    // stepdown, transfer, drain: how long it is to last.
+    // shutdown: how long running jobs and locks may go on. With 0, no work gets more than its grace (11.18).
+    Duration hold{};
     bool keep{};            // drain: until an undrain instead, also over restarts.
     bool is_broken{};       // shutdown: something on this host failed, and no person asked for it.
     // In the place of `target`, a name that no node has. drain, undrain: the worker that is meant.
@@ -130,6 +132,7 @@ struct SessionAlive {
     std::optional<std::uint8_t> exit_status{};  // Its run has ended so. Parts may still act, so it keeps the token.
     session::Failure failure{};  // With exit_status.
     bool is_unasked{};  // With exit_status: that looks like a clean stop, but no signal has asked for one.
+    Duration stuck_after{};  // As in session::Alive; 0: as before.
 };
 struct SessionRevoked {  // It acts with this token no more.
     Token token{};

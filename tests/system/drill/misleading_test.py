@@ -191,5 +191,19 @@ class Revokes(harness.TestCase):
         job.working()
 
 
+class SilentHolders(harness.TestCase):
+    @fault("holder_silent", r"a process on a is blocked or frozen.*the process \d+ that leads stock on a",
+           "end that process on a", "HostAtRisk", work="", config='[local]\nsession_timeout = "2s"')
+    def test_a_process_is_frozen_under_a_lock(stage, a, b, c):
+        harness.need("curl")
+        frozen = a.spawn("curl", "-sN", "-X", "POST", "-H", "Stuck-After-Ms: never", "--unix-socket",
+                         a.run_dir / "http.sock", "http://a/lead/stock?lock=1")
+        until(lambda: "extended" in frozen.output(), "it has read its grant")
+        frozen.send_signal(signal.SIGSTOP)
+        yield
+        frozen.kill()
+        b.cli("run", "--election", "stock", "--lock", "--", "true")
+
+
 if __name__ == "__main__":
     harness.main()

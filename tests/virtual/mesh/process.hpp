@@ -48,6 +48,7 @@ struct ProcessOptions {
     bool reports_start = false;
     bool reports_end = false;
     bool is_lock = false;
+    std::uint32_t pid = 0;
 };
 
 struct Process {

@@ -43,7 +43,9 @@ struct Words {
         if (wish.priority != protocol::Priority{0}) return "campaigns";
         return wish.stands_back ? "stands back" : "joins with priority 0";
     }
-    std::string operator()(const session::Alive&) const { return "is alive"; }
+    std::string operator()(const session::Alive& alive) const {
+        return alive.stuck_after == 0s ? "is alive" : fmt::format("may be silent for {} s", alive.stuck_after / 1s);
+    }
     std::string operator()(const session::Revoked& revoked) const {
         return fmt::format("gives up {}{}", revoked.token.value, revoked.is_unused ? " unused" : "") +
                overrun_in(revoked);
@@ -75,8 +77,8 @@ protocol::ElectionName named(std::string_view text) { return protocol::ElectionN
 
 // A stream for "orders" in virtual time. Each event returns its actions in words.
 struct Stream {
-    explicit Stream(std::uint16_t shards)
-        : seats{{.election = named("orders"), .shards = shards}}, opening{said(seats.open(now))} {}
+    explicit Stream(std::uint16_t shards, protocol::Duration stuck_after = {})
+        : seats{{.election = named("orders"), .shards = shards}, stuck_after}, opening{said(seats.open(now))} {}
 
     std::string hear(Seats::Place place, const session::FromNode& message) {
         return said(seats.hear(now, place, message, reads));
@@ -161,7 +163,7 @@ TEST(AStreamWithoutShards, EndsForGoodWithAStopThatWasNotAskedFor) {
     stream.grant(0);
     EXPECT_EQ(stream.stop(0, {.is_unused = true}), "0 resigns unused, end");
     EXPECT_EQ(stream.grant(0, 8), "");
-    EXPECT_EQ(stream.after(1h), "line alive");
+    EXPECT_EQ(stream.after(1h), "");
 }
 
 TEST(AStreamWithoutShards, EndsAlsoIfItsWorkIsBusy) {
@@ -247,7 +249,7 @@ TEST(AStreamOfShards, ReportsACleanStopOfEachSeatWhenItsProcessEnds) {
               "end, 0 resigns with 143, 1 resigns with 143, 2 resigns with 143, "
               "3 joins with priority 0 without pid, 3 resigns with 143");
     EXPECT_EQ(stream.seats.token_at(1), Token{});
-    EXPECT_EQ(stream.after(1h), "line alive");
+    EXPECT_EQ(stream.after(1h), "");
 }
 
 TEST(AStreamOfShards, SaysEachCauseOfItsWaitOnce) {
@@ -294,25 +296,46 @@ TEST(AProcessThatGivesUp, IsACleanStopIfItSaysSo) {
 
 TEST(AnyStream, GetsALineAfterASecondWithoutOne) {
     Stream stream{1};
-    EXPECT_EQ(stream.after(999ms), "");
-    EXPECT_EQ(stream.after(1ms), "line alive");
-    EXPECT_EQ(stream.after(999ms), "");
+    stream.reads = true;
+    const auto gets_line_after = [&](protocol::Duration time) { return stream.after(time).ends_with("line alive"); };
+    EXPECT_FALSE(gets_line_after(999ms));
+    EXPECT_TRUE(gets_line_after(1ms));
+    EXPECT_FALSE(gets_line_after(999ms));
     stream.grant(0);
-    EXPECT_EQ(stream.after(999ms), "");
+    EXPECT_FALSE(gets_line_after(999ms));
     stream.extend(0, 100);
     stream.flush();
-    EXPECT_EQ(stream.after(999ms), "");
-    EXPECT_EQ(stream.after(1ms), "line alive");
+    EXPECT_FALSE(gets_line_after(999ms));
+    EXPECT_TRUE(gets_line_after(1ms));
 }
 
-TEST(AnyStream, IsReportedAliveOnceASecondAndOnlyWhileItsProcessReads) {
+TEST(AnyStream, IsReportedAliveAndWrittenToOnlyWhileItsProcessReads) {
     Stream stream{1};
     EXPECT_EQ(stream.flush(), "");
-    EXPECT_EQ(stream.after(1s), "line alive");
+    EXPECT_EQ(stream.after(1h), "");
     stream.reads = true;
-    EXPECT_EQ(stream.flush(), "0 is alive");
+    EXPECT_EQ(stream.after(1ms), "0 is alive, line alive");
     EXPECT_EQ(stream.after(999ms), "");
     EXPECT_EQ(stream.after(1ms), "0 is alive, line alive");
+}
+
+TEST(AStreamWithStuckAfter, MayBeSilentOnlyOnceItsGrantIsRead) {
+    Stream stream{no_shards, 60s};
+    stream.reads = true;
+    EXPECT_EQ(stream.after(1s), "0 is alive, line alive");
+    EXPECT_EQ(stream.grant(0), "line granted");
+    stream.reads = false;
+    EXPECT_EQ(stream.extend(0, 100), "");
+    stream.reads = true;
+    EXPECT_EQ(stream.extend(0, 200), "0 may be silent for 60 s, line extended");
+    EXPECT_EQ(stream.extend(0, 300), "line extended");
+}
+
+TEST(AStreamWithStuckAfter, IsKnownToHaveReadItsGrantIfAliveComesBeforeAnExtension) {
+    Stream stream{no_shards, 60s};
+    stream.grant(0);
+    stream.reads = true;
+    EXPECT_EQ(stream.after(1s), "0 may be silent for 60 s, 0 is alive, line alive");
 }
 
 TEST(ASeatThatStands, ProvesItsProcessWhenItIsChallenged) {
@@ -374,21 +397,21 @@ TEST(ASeatThatStands, RestsForTenSecondsIfTheRoomThatItsSetHadIsGone) {
     Stream stream{2};
     stream.join_all();
     EXPECT_EQ(stream.refuse(1, "limit"), "");
-    EXPECT_EQ(stream.after(9999ms), "line alive");
+    EXPECT_EQ(stream.after(9999ms), "");
     EXPECT_EQ(stream.after(1ms), "1 campaigns");
 }
 
 TEST(ASeatThatStands, IgnoresThatItsProcessIsReady) {
     Stream stream{1};
     EXPECT_EQ(stream.stand_again(0), "");
-    EXPECT_EQ(stream.after(1h), "line alive");
+    EXPECT_EQ(stream.after(1h), "");
 }
 
 TEST(ASeatThatRests, StandsAgainAfterASecond) {
     Stream stream{2};
     stream.rest(1);
     EXPECT_EQ(stream.after(999ms), "");
-    EXPECT_EQ(stream.after(1ms), "1 campaigns, line alive");
+    EXPECT_EQ(stream.after(1ms), "1 campaigns");
     EXPECT_EQ(stream.after(1ms), "");
     EXPECT_EQ(stream.grant(1, 8), "line granted of 1");
 }
@@ -417,7 +440,7 @@ TEST(ASeatThatRests, ReturnsWithinASecondOfTheFirstReady) {
     EXPECT_EQ(stream.stand_again(0), "");
     stream.after(500ms);
     stream.stand_again(0);
-    EXPECT_EQ(stream.after(500ms), "0 campaigns, line alive");
+    EXPECT_EQ(stream.after(500ms), "0 campaigns");
 }
 
 TEST(ASeatThatHangs, KeepsItsSessionAliveAndDoesNotReturnByItself) {
@@ -440,7 +463,7 @@ TEST(ASeatThatHangs, RestsForASecondWhenItsProcessIsReady) {
     EXPECT_EQ(stream.stand_again(0), "0 resigns");
     EXPECT_EQ(stream.stand_again(0), "");
     EXPECT_EQ(stream.after(999ms), "");
-    EXPECT_EQ(stream.after(1ms), "0 campaigns, line alive");
+    EXPECT_EQ(stream.after(1ms), "0 campaigns");
 }
 
 TEST(AStreamThatLeaves, WithdrawsEachSeatWithoutAToken) {
@@ -499,7 +522,7 @@ TEST(AStreamThatLeaves, ReportsWorkThatFailsAndDoesNotStandForItAgain) {
     stream.leave();
     EXPECT_EQ(stream.stop(0, {.status = 3}), "0 resigns with 3");
     EXPECT_EQ(stream.stop(1, {.is_stuck = true}), "1 resigns with 1 stuck");
-    EXPECT_EQ(stream.after(1h), "line alive");
+    EXPECT_EQ(stream.after(1h), "");
 }
 
 TEST(ASeatThatHasLeft, NeverSaysOrTakesAnythingAgain) {
@@ -508,7 +531,7 @@ TEST(ASeatThatHasLeft, NeverSaysOrTakesAnythingAgain) {
     stream.reads = true;
     EXPECT_EQ(stream.grant(0), "");
     EXPECT_EQ(stream.stand_again(0), "");
-    EXPECT_EQ(stream.after(1h), "line alive");
+    EXPECT_EQ(stream.after(1h), "");
     EXPECT_EQ(stream.leave(), "");
     EXPECT_EQ(stream.stop_all(), "end");
 }

@@ -17,7 +17,7 @@ struct ACandidate : testing::Test {
         candidate.count(lone.context(),
                         {.sender = {id}, .term = {5}, .verdict = verdict, .ack = since, .lease = 300ms});
     }
-    [[nodiscard]] CampaignEnd end() const { return candidate.end(lone.host, true); }
+    [[nodiscard]] CampaignEnd end() const { return candidate.end(lone.host, true, false); }
 
     LoneHost lone;
     Sent since = lone.host.next_sent();
@@ -68,7 +68,7 @@ TEST_F(ACandidate, BoundIsNoRefusalToAnHeir) {
 
 TEST_F(ACandidate, EndsWhenTheLastSessionHasEnded) {
     answer(2, Verdict::granted);
-    EXPECT_EQ(candidate.end(lone.host, false), CampaignEnd::unmanned);
+    EXPECT_EQ(candidate.end(lone.host, false, false), CampaignEnd::unmanned);
 }
 
 }  // namespace

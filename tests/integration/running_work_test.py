@@ -1,0 +1,186 @@
+"""The daemon's part in letting work end: at its own stop, beside a frozen process, and after a lost lease."""
+
+import re
+import signal
+import time
+
+import harness
+from harness import PYTHON, ROOT, Systemd, manual, until
+from harness.places import RELEASES, release
+from integration.clients.cpp import Compiling
+
+JOB = "bellwether run --election backup --once-per 1d --"
+OBEYS = "trap 'echo cleans up; exit 1' TERM; echo begins; sleep 600 & wait"
+# Its last step takes a lock when the 4 s of jobs are over, and ends after its grace of 10 s.
+SLOW_SERVICE = """import bellwether, time
+with bellwether.lead("mail") as lead:
+    print("begins")
+    lead.wait()
+    time.sleep(6)
+    with bellwether.lock("outbox", timeout=30):
+        time.sleep(9)
+    print("ends", time.time())
+"""
+LOCK_IN_SERVICE = """import bellwether, time
+with bellwether.lead("mail"), bellwether.lock("outbox"):
+    print("begins")
+    time.sleep(600)
+"""
+ONLY_A_LOCK = LOCK_IN_SERVICE.replace('bellwether.lead("mail"), ', "").replace("outbox", "stock")
+RETURNING_JOB = """import bellwether, time
+with bellwether.once("backup", per="1d"):
+    print("begins")
+    time.sleep(2)
+"""
+
+
+def result_of_job(node):
+    return [job["result"] for job in node.status()["jobs"]]
+
+
+def begun(host, *command):
+    process = host.spawn(*command)
+    process.until_says("begins")
+    return process
+
+
+class UnderSystemd(harness.TestCase):
+    def setUp(self):
+        mesh = self.mesh("a b c", lan=True, lease=3)
+        self.a, self.b, _ = mesh
+        self.a.stop()
+        shipped = (ROOT / "packaging/bellwetherd@.service").read_text()
+        settings = "\n".join(re.findall(r"(?m)^(?:Type|TimeoutStopSec|WatchdogSec)=.*", shipped))
+        self.systemd = Systemd(self.a, {"bellwetherd@.service": f"""[Service]
+{settings}
+ExecStart=/usr/bin/bellwetherd {self.a.file} --node %i --state-dir {mesh.folder}/state --run-dir {mesh.folder}/run
+"""}, lan=True)
+        self.systemd.ctl("start", "bellwetherd@a")
+
+    def restart_beside(self, script):
+        job = self.systemd.spawn(f'{JOB} sh -c "{script}"')
+        job.until_says("begins")
+        restart = self.systemd.spawn("systemctl restart bellwetherd@a")
+        until(lambda: '"backup" runs on a' in self.systemd.show("bellwetherd@a", "StatusText"), "systemd is told why")
+        return job, restart
+
+    def test_a_restart_lets_a_job_of_a_minute_finish(self):
+        job, restart = self.restart_beside("echo begins; sleep 60")
+        self.assertIn('"backup" runs on a', self.b.until_finding("stop_waits")["sentence"])
+        self.assertEqual(job.wait(120), 0, job.output())
+        self.assertEqual(restart.wait(), 0, restart.output())
+        self.assertEqual(result_of_job(self.b), ["succeeded"])
+        self.assertEqual(self.systemd.show("bellwetherd@a"), "active")
+
+    def test_the_printed_second_signal_ends_the_wait(self):
+        job, restart = self.restart_beside(OBEYS)
+        time.sleep(1)  # Signals within a second count as one.
+        printed = re.search(r"`sudo (systemctl kill \S+)`", (ROOT / "docs/maintenance.md").read_text())[1]
+        self.assertEqual(self.systemd.spawn(printed).wait(), 0)
+        self.assertEqual(job.wait(), 123, job.output())
+        self.assertEqual(restart.wait(), 0, restart.output())
+
+
+class OnAVoter(harness.TestCase):
+    def hosts(self, config=""):
+        """A host for the work, another for its rivals, and a voter to ask."""
+        return self.mesh("a b c", config, lease=3)
+
+    def test_without_a_service_manager_a_job_has_its_grace_before_docker_would_kill(self):
+        host, _, voter = self.hosts()
+        job = begun(host, *JOB.split(), "sh", "-c", OBEYS)
+        lock = begun(host, "bellwether", "run", "--election", "stock", "--lock", "--", "sh", "-c", "echo begins; sleep 2")
+        told = time.monotonic()
+        host.stop()
+        self.assertTrue(4 <= time.monotonic() - told < 10)
+        self.assertEqual((lock.wait(), job.wait()), (0, 123))
+        self.assertIn("cleans up", job.output())
+        self.assertIn('the stop waits, because the scheduled job "backup" runs', host.log())
+        until(lambda: result_of_job(voter) == ["interrupted"], "the job counts as interrupted")
+
+    def test_a_stop_waits_for_the_last_step_of_a_package_and_grants_its_lock(self):
+        host, other, _ = self.hosts()
+        service = begun(host, PYTHON, "-uc", SLOW_SERVICE)
+        standby = other.spawn("bellwether", "run", "--election", "mail", "--", "date", "+began %s.%N")
+        host.stop()
+        self.assertEqual((service.wait(), standby.wait()), (0, 0), service.output())
+        ended, began = (float(re.search(r"(?:ends|began) (\S+)", each.output())[1]) for each in (service, standby))
+        self.assertGreater(began, ended)
+        self.assertIn(f"the stop waits, because the process {service.pid} that leads mail", host.log())
+
+    def test_a_job_of_a_package_that_returns_during_the_stop_is_no_success(self):
+        host, _, voter = self.hosts()
+        begun(host, PYTHON, "-uc", RETURNING_JOB)
+        host.stop()
+        until(lambda: result_of_job(voter) == ["interrupted"], "the job counts as interrupted")
+        self.assertIn("returned without an error", voter.until_finding("last_run_failed")["sentence"])
+
+    def test_a_frozen_service_takes_the_locks_of_its_process_with_it_and_no_other(self):
+        host, other, voter = self.hosts('[local]\nsession_timeout = "3s"')
+        service, holder = (begun(host, PYTHON, "-uc", program) for program in (LOCK_IN_SERVICE, ONLY_A_LOCK))
+        for process in service, holder:
+            process.send_signal(signal.SIGSTOP)
+        begun(other, PYTHON, "-uc", LOCK_IN_SERVICE)
+        until(lambda: f"the process {holder.pid} that leads stock" in voter.cli("status", status=None).text,
+              "the status names the silent process")
+        other.cli("run", "--election", "stock", "--lock", "--wait", "3s", "--", "true", status=124)
+        for process in service, holder:
+            process.kill()
+        other.cli("run", "--election", "stock", "--lock", "--", "true")
+
+    def try_a_lock_long_after_the_crash_of_its_holder(self, program):
+        host, other, voter = self.hosts()
+        begun(host, "bellwether", "run", "--election", "stock", "--lock", "--", "sh", "-c", OBEYS)
+        until(lambda: voter.election("stock")["leader"], "the voter knows the holder")
+        host.kill()
+        until(lambda: not voter.election("stock")["leader"], "the lease has ended")
+        time.sleep(1)
+        other.run(program, "run", "--election", "stock", "--lock", "--wait", "0s", "--", "true")
+
+    def test_one_try_gets_a_lock_whose_holder_crashed_long_ago(self):
+        self.try_a_lock_long_after_the_crash_of_its_holder("bellwether")
+
+    def test_one_try_of_the_last_release_gets_it_too(self):
+        self.try_a_lock_long_after_the_crash_of_its_holder(release(RELEASES[-1]) / "bellwether")
+
+
+class OnAWorker(OnAVoter):
+    def hosts(self, config=""):
+        mesh = self.mesh("a b c", config, workers=2)
+        workers = [mesh.worker(name) for name in ("w1", "w2")]
+        for worker in workers:
+            worker.start()
+            worker.until_ready()
+        return *workers, mesh["a"]
+
+
+class StallInCpp(Compiling):
+    MIGRATION = """#include <filesystem>
+#include <iostream>
+#include <unistd.h>
+#include <bellwether/client/guard.hpp>
+bool migrate_under_lock(const std::filesystem::path&);
+int steps = 0;
+void migrate(bellwether::client::Guard guard) {
+    std::cout << "begins" << std::endl;
+    for (; steps < 400 && guard.may_act(); ++steps) usleep(5000);
+}
+int main(int, char** argv) { return migrate_under_lock(argv[1]) && steps == 400 ? 0 : 1; }"""
+
+    def test_the_printed_lock_survives_a_stall_unless_its_daemon_stalls_too(self):
+        printed, = manual.blocks("docs/client.md", "cpp", "Taking a lock")
+        program = self.linked(self.compiled("printed", printed), self.compiled("migration", self.MIGRATION))
+        a, _, _ = self.mesh("a b c", lease=2)
+        for daemon_stalls in False, False, False, True:
+            holder = begun(a, program, a.run_dir)
+            holder.send_signal(signal.SIGSTOP)
+            if daemon_stalls:
+                a.pause()
+            time.sleep(2.5)
+            holder.send_signal(signal.SIGCONT)
+            self.assertEqual(holder.wait(), int(daemon_stalls))
+        a.resume()
+
+
+if __name__ == "__main__":
+    harness.main()

@@ -1,0 +1,184 @@
+// docs/internals/rules.md 11.18 to 11.20, 19.17 and 19.21: a daemon that is told to stop lets running work end first.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/virtual/mesh/work_on_a_host.hpp"
+
+namespace bellwether::tests {
+namespace {
+
+using namespace protocol;
+using testing::HasSubstr;
+
+class AStop : public WorkOnAHost {
+protected:
+    AStop()
+        : WorkOnAHost{{.params = {.heartbeat = 250ms, .lease = 2s, .campaign_timeout = 250ms}, .keeps_story = false}} {
+        mesh.elapse(1s);
+    }
+
+    void stop(Duration for_jobs = 5min) { mesh.command(host, {.kind = CommandKind::shutdown, .hold = for_jobs}); }
+    const Process& run_job(Duration takes, bool is_of_package = false) {
+        const Call call{.takes = takes};
+        return mesh.process(begin({.election = "backups", .call = call, .is_of_package = is_of_package}));
+    }
+    void expect_exit_within(Duration span) {
+        mesh.elapse_until({"the daemon has left", [this](const Cluster& all) { return !all.runs(host); }}, span);
+    }
+
+    const ProcessOptions lock{.election = "stock", .is_lock = true};
+    const ProcessOptions slow_service{.stops_after = std::nullopt, .is_service = true, .is_of_package = true};
+};
+INSTANTIATE_TEST_SUITE_P(On, AStop, on_voters_and_workers, name_of_hosts);
+
+TEST_P(AStop, LetsAJobAndALockEndAndAsksAServiceToStopAtOnce) {
+    const Process& job = run_job(1min);
+    const SessionId holder = begin(lock);
+    begin({.is_service = true});
+    const SessionId standby = rival({.is_service = true});
+    stop();
+    mesh.elapse_until(acts(standby), 1500ms);
+    mesh.elapse(1s);
+    EXPECT_THAT(finding("stop_waits"), HasSubstr("the scheduled job \"backups\" runs on"));
+    EXPECT_EQ(finding("drained"), "");
+    EXPECT_EQ(mesh.end_of(job), "ran");
+    EXPECT_EQ(mesh.job(1).result, "succeeded");
+    EXPECT_TRUE(mesh.acts(holder));
+    EXPECT_FALSE(was_revoked(holder));
+    mesh.resign(holder);
+    expect_exit_within(2s);
+}
+
+TEST_P(AStop, AsksJobsAndLocksToStopWhenTheirTimeIsOver) {
+    const Process& job = run_job(1min);
+    const SessionId holder = begin(lock);
+    stop(4s);
+    mesh.elapse(3990ms);
+    EXPECT_FALSE(was_revoked(holder) || was_revoked(job.id));
+    mesh.elapse(100ms);
+    EXPECT_TRUE(was_revoked(holder) && was_revoked(job.id));
+    expect_exit_within(2s);
+    EXPECT_EQ(mesh.job(1).result, "interrupted");
+}
+
+TEST_P(AStop, BeginsNoOtherJobAndNoOtherLock) {
+    const SessionId holder = begin(lock);
+    const SessionId next = mesh.campaign(host, lock);
+    stop();
+    mesh.undrain(host);
+    EXPECT_EQ(mesh.end_of(mesh.call(host)), "leaving");
+    mesh.resign(holder);
+    expect_exit_within(2s);
+    EXPECT_TRUE(mesh.process(next).heard<session::Granted>().empty());
+}
+
+TEST_P(AStop, WaitsForAStepInAPackage) {
+    const SessionId service = begin(slow_service);
+    const SessionId standby = rival({.is_service = true});
+    stop(4s);
+    mesh.elapse_without(acts(standby), 1min);
+    EXPECT_TRUE(mesh.acts(service));
+    mesh.revoked(service, mesh.process(service).token);
+    mesh.elapse_until(acts(standby), 1500ms);
+    expect_exit_within(2s);
+}
+
+TEST_P(AStop, GivesOtherWorkOnlyItsGrace) {
+    begin({.stops_after = std::nullopt, .is_service = true});
+    const SessionId standby = rival({.is_service = true});
+    stop();
+    mesh.elapse_until(acts(standby), 14s);
+}
+
+TEST_P(AStop, EndsBothWaitsFiveMinutesAfterTheSignalApartFromTheGrace) {
+    const SessionId service = begin(slow_service);
+    const SessionId holder =
+        begin({.election = "stock", .stops_after = std::nullopt, .is_of_package = true, .is_lock = true});
+    stop();
+    mesh.elapse(5min - 1s);
+    EXPECT_TRUE(mesh.acts(service));
+    EXPECT_FALSE(was_revoked(holder));
+    mesh.elapse(4s);
+    EXPECT_FALSE(mesh.acts(service));
+    EXPECT_TRUE(was_revoked(holder) && mesh.acts(holder));
+    expect_exit_within(12s);
+}
+
+TEST_P(AStop, WaitsNoLongerAfterASecondSignal) {
+    begin(slow_service);
+    const SessionId holder = begin(lock);
+    stop();
+    mesh.elapse(20s);
+    mesh.shutdown(host);
+    mesh.elapse(100ms);
+    EXPECT_TRUE(was_revoked(holder));
+    expect_exit_within(3s);
+}
+
+TEST_P(AStop, WaitsNoLongerWhenTheMajorityLeaves) {
+    const SessionId holder = begin({.election = "stock", .stops_after = 1s, .is_lock = true});
+    stop();
+    mesh.elapse(5s);
+    mesh.shutdown(1);
+    mesh.shutdown(2);
+    mesh.elapse(500ms);
+    ASSERT_TRUE(was_revoked(holder));
+    EXPECT_EQ(mesh.process(holder).heard<session::Revoke>().front().reason, Reason::shutdown);
+}
+
+TEST_P(AStop, GrantsAnInnerLockToTheLastStepOfAService) {
+    const SessionId service = begin(slow_service);
+    const SessionId older = begin({.election = "older", .is_lock = true});
+    stop(4s);
+    mesh.elapse(6s);
+    EXPECT_TRUE(was_revoked(older));
+    for (int call = 0; call < 2; ++call) {
+        const SessionId inner = begin(lock);
+        mesh.elapse(3s);
+        EXPECT_FALSE(was_revoked(inner));
+        mesh.resign(inner);
+    }
+    const SessionId last = begin(lock);
+    mesh.revoked(service, mesh.process(service).token);
+    expect_exit_within(2s);
+    EXPECT_TRUE(was_revoked(last));
+}
+
+TEST_P(AStop, GrantsAnInnerLockToAJobOnlyWhileThatMayGoOn) {
+    begin({.election = "backups", .stops_after = std::nullopt, .call = Call{.takes = 1min}, .is_of_package = true});
+    stop(4s);
+    mesh.elapse(1s);
+    const SessionId inner = begin(lock);
+    mesh.elapse(4s);
+    EXPECT_TRUE(was_revoked(inner));
+    mesh.elapse_without(acts(mesh.campaign(host, lock)), 3s);
+}
+
+TEST_P(AStop, RecordsAJobOfAPackageThatReturnsMeanwhileAsInterrupted) {
+    const Process& job = run_job(10s, /*is_of_package=*/true);
+    stop();
+    EXPECT_EQ(mesh.end_of(job), "ran");
+    mesh.elapse(1s);
+    EXPECT_EQ(mesh.job(1).result, "interrupted");
+    EXPECT_THAT(finding("last_run_failed"), HasSubstr("it returned without an error"));
+}
+
+TEST(AVoterThatStops, CountsForTheMajorityWhileItsJobRuns) {
+    CallingWorkers mesh{{.nodes = 2}};
+    const Process& job = mesh.call(1, {.takes = 20s});
+    mesh.elapse_until(has_started(job));
+    mesh.command(1, {.kind = CommandKind::shutdown, .hold = 5min});
+    mesh.elapse(1s);
+    mesh.elapse_until(acts(mesh.campaign(2, {.election = "stock", .is_lock = true})), 1s);
+}
+
+TEST(AVoterThatStops, WaitsForNoStepBeyondTheLimitOfItsFile) {
+    CallingWorkers mesh{{.election = {.handover_timeout = 2s, .timeout_follows_grace = false}}};
+    mesh.elapse_until(acts(mesh.campaign(3, {.stops_after = std::nullopt, .is_of_package = true})));
+    const SessionId standby = mesh.campaign(2);
+    mesh.command(3, {.kind = CommandKind::shutdown, .hold = 5min});
+    mesh.elapse_until(acts(standby), 3s);
+}
+
+}  // namespace
+}  // namespace bellwether::tests
