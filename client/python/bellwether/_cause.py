@@ -8,7 +8,7 @@ from typing import Any
 
 from bellwether import _platform
 from bellwether._http import SILENCE
-from bellwether._leadership import log
+from bellwether._log import log
 
 QUIET = 60.0  # Seconds. Most causes pass sooner, as at the start of a mesh.
 QUIET_AFTER_JOIN = 5.0  # A daemon that has just started has not heard its peers yet.

@@ -16,7 +16,8 @@ from types import TracebackType
 from typing import Any, NamedTuple, TypeVar, Union
 
 from bellwether import _platform, _threads
-from bellwether._leadership import Leadership, log
+from bellwether._leadership import Leadership
+from bellwether._log import log
 from bellwether._node import Error, Folder, Stopped, find
 from bellwether._outcome import CLEAN_STOP, STUCK, UNASKED, Outcome, is_orderly, outcome_of
 from bellwether._pace import Pace, limit, pace_of

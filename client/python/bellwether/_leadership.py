@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 import concurrent.futures
-import logging
 import math
 import os
 import threading
@@ -12,10 +11,9 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from bellwether import _platform, _threads
+from bellwether._log import log
 from bellwether._outcome import STUCK, Outcome, is_plain_error
 from bellwether._pace import Pace, exit_as_stuck
-
-log = logging.getLogger("bellwether")
 
 LATE = 0.1  # Seconds after the last deadline. Work that waits for the end of its leadership returns sooner.
 

@@ -13,10 +13,12 @@ from types import TracebackType
 
 from bellwether import _threads
 from bellwether._lead import Lead, Stop, request_to_lead
-from bellwether._leadership import log, warn_of_slow_stop
+from bellwether._leadership import warn_of_slow_stop
+from bellwether._log import log
 from bellwether._node import Folder, Stopped
 from bellwether._outcome import CLEAN_STOP, Outcome, is_from_signal
 from bellwether._pace import pace_of
+from bellwether._work import check_result
 
 
 def lead_service(election: str, work: Callable[[Lead], object], *, stop: threading.Event | None = None,
@@ -44,7 +46,7 @@ def lead_service(election: str, work: Callable[[Lead], object], *, stop: threadi
     while True:
         term = _Term(asked, run_dir, timeout, pace, stop)
         with term.judging_errors(), term:
-            work(term)
+            check_result(work(term))
         if not term.ended_before_work:
             return
 
@@ -70,7 +72,7 @@ async def lead_service_async(election: str, work: Callable[[Lead], Awaitable[obj
         while True:
             with term.judging_errors():
                 async with term:
-                    await work(term)
+                    check_result(await work(term))
             if term.is_cancelled or not term.ended_before_work:
                 return
             term = _Term(asked, run_dir, timeout, pace, stop)

@@ -10,7 +10,8 @@ from collections.abc import Callable, Iterable
 from typing import Any
 
 from bellwether import _platform
-from bellwether._leadership import Leadership, log, warn_of_slow_stop
+from bellwether._leadership import Leadership, warn_of_slow_stop
+from bellwether._log import log
 from bellwether._outcome import CLEAN_STOP, FAILED, RETURNED, STUCK, Outcome, is_from_signal
 from bellwether._pace import Pace
 from bellwether._reports import Reports

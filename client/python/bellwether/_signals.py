@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
+import math
 import os
 import signal
 import threading
 
-from bellwether import _threads
+from bellwether import _platform, _threads
 from bellwether._node import Error
-
-SIGNALS = signal.SIGTERM, signal.SIGINT
+from bellwether._outcome import SIGNALS
 
 
 def stop_at_signals() -> threading.Event:
@@ -35,6 +36,26 @@ def stop_at_signals() -> threading.Event:
     return stop
 
 
+class StopWitness:
+    """Tells whether the work that begins now, in this thread, may later have obeyed an order to stop."""
+
+    def __init__(self, stop: threading.Event | asyncio.Event | None) -> None:
+        self._stop = stop
+        self._since = _platform.now()
+        self._is_in_main_thread = threading.current_thread() is threading.main_thread()
+
+    def may_have_obeyed(self) -> bool:
+        """The work can look at the event of stop_at_signals() even if its call did not get that event."""
+        handler = signal.getsignal(signal.SIGTERM)
+        return self._may_have_seen(self._stop) or isinstance(handler, _Handler) and self._may_have_seen(handler.stop)
+
+    def _may_have_seen(self, stop: threading.Event | asyncio.Event | None) -> bool:
+        """A main thread that does not do the work may only wait for its end. Other events do not show who looks."""
+        if isinstance(stop, _LockFreeEvent):
+            return stop.seen_aside_at >= self._since or self._is_in_main_thread and stop.seen_by_main_at >= self._since
+        return stop is not None and stop.is_set()
+
+
 class _LockFreeEvent(threading.Event):
     """An event that a signal handler may set.
 
@@ -42,13 +63,21 @@ class _LockFreeEvent(threading.Event):
     of an earlier signal, waits for ever. This set() only releases a lock, which never blocks.
     """
 
+    seen_by_main_at = seen_aside_at = -math.inf  # When the program last found it set, in its main or another thread.
+
     def __init__(self) -> None:
         super().__init__()
         self._gate = threading.Lock()  # It is locked until set(). Each waiter opens it again for the next one.
         self.clear()
 
     def is_set(self) -> bool:
-        return self._is_set
+        if not self._is_set:
+            return False
+        if (thread := threading.current_thread()) is threading.main_thread():
+            self.seen_by_main_at = _platform.now()
+        elif thread.name != _threads.NAME:
+            self.seen_aside_at = _platform.now()
+        return True
 
     def set(self) -> None:
         self._is_set = True
@@ -60,7 +89,7 @@ class _LockFreeEvent(threading.Event):
 
     def wait(self, timeout: float | None = None) -> bool:
         _threads.wait(self._pass_gate, timeout)
-        return self._is_set
+        return self.is_set()
 
     def _pass_gate(self, seconds: float | None) -> bool:
         if not self._is_set and self._gate.acquire(timeout=-1 if seconds is None else max(seconds, 0)) and self._is_set:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-import logging
 import socket
 import time
 from collections.abc import Iterator, Mapping
@@ -11,13 +10,12 @@ from typing import Any, NamedTuple
 from urllib.parse import quote
 
 from bellwether._http import SILENCE, Answer
+from bellwether._log import log
 from bellwether._node import Error, Folder, find
 from bellwether._refusals import NAME_RULE
 
 RETRY_AFTER = 0.2  # Seconds.
 ASK_EVERY = 0.02
-
-log = logging.getLogger("bellwether")
 
 
 class Announcement(NamedTuple):
