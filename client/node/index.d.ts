@@ -7,7 +7,10 @@ export interface Leadership {
    * `code` says why, such as 'stepdown' or 'expired'.
    */
   readonly signal: AbortSignal;
-  /** Ask this right before each step: it reads the clock, while the signal can come late. Once false, it stays so. */
+  /**
+   * Ask this right before each step: it reads the clock, while the signal can come late. Once false, it stays so. After
+   * a stall or a long block of the event loop, it waits for the next deadline, for half a lease at most.
+   */
   readonly mayAct: () => boolean;
   /** For how many milliseconds a step that has begun may go on. The daemon moves the deadline on while it can. */
   readonly timeLeft: () => number;
@@ -51,19 +54,20 @@ export interface LeadOptions extends Options {
   /**
    * Ends a leadership, with the code 'stuck', whose work has not called mayAct() for so many milliseconds. The next
    * leader begins when the last deadline has passed, and a step that is only slow goes on beside it. By default there
-   * is no limit.
+   * is no limit, except that a service or a shard may block the event loop for five minutes at most.
    */
   stuckAfter?: number;
   /**
    * Ends the process after `stuckAfter`, before the leadership is given up, with status 121 and without any clean-up.
-   * That needs the event loop. It uses SIGKILL in a worker thread, or while a call to a file system or a resolver is
-   * under way, because an exit would not end the process then.
+   * It uses SIGKILL in a worker thread, while the event loop is blocked, or while a call to a file system or a resolver
+   * is under way, because an exit would not end the process then.
    */
   exitWhenStuck?: boolean;
   /**
    * Says that an exception of the work leaves nothing running, so the next leader begins at once, and not after the
    * last deadline. That is wrong for Promise.all() and Promise.race(). It covers no cancellation and no stuck work, and
-   * is refused with `forks`. once() does not need it.
+   * is refused with `forks`. It also saves the half second for which work keeps the lead after it has thrown its abort.
+   * once() needs it only for that.
    */
   releaseOnError?: boolean;
   /** Limits each wait for the leadership, in milliseconds. By default lead() waits for ever, and once() a minute. */
@@ -130,9 +134,6 @@ export function lead(election: string, work: (lead: Leadership) => unknown, opti
  *
  * If the work has not begun, the call rejects with the code 'timeout', or with the reason of `options.signal`. If the
  * lock is lost or that signal aborts during the work, the code is 'interrupted', although the work may be complete.
- *
- * Work that blocks the event loop beyond its deadline and then returns gives its value, if the daemon confirms that the
- * lock was held throughout. But once mayAct() was false or the work's signal has aborted, the code is 'interrupted'.
  */
 export function lock<T>(name: string, work: (lock: Leadership) => T | PromiseLike<T>,
                         options?: LockOptions): Promise<T>;

@@ -1,6 +1,7 @@
 // The deadline of one token.
 'use strict';
 
+const { setTimeout: sleep } = require('node:timers/promises');
 const { BellwetherError } = require('./error');
 const { exitAsStuck } = require('./exit');
 const { SILENCE } = require('./http');
@@ -8,6 +9,7 @@ const { LONGEST_TIMER } = require('./options');
 const { UPTIME_STEP, monotonicNs, uptimeNs } = require('./platform');
 
 const LATE = 100; // Milliseconds after the last deadline. Work that waits for the end of its leadership returns sooner.
+const SHORT_STEP = 500; // Milliseconds after an abort that the work has thrown. A step beside it may go on so long.
 
 // The deadline of a line that has just arrived, as an uptime. With LXCFS, the uptime is that of the container, and so
 // lags behind the clock of the daemon.
@@ -23,7 +25,8 @@ const spanOf = (line) => (line.valid_until_ns - line.clock_ns) / 1e6;
 const timeLeftOf = (line) => Math.max(0, untilDeadlineOf(line) - spanOf(line) / 10);
 
 class Lease {
-  constructor(grant) {
+  constructor(grant, session) {
+    this.session = session;
     this.token = grant.token;
     this.ending = new AbortController();
     this.isNominal = Boolean(grant.nominal); // A fake node has granted it, and no test is to wait for the deadline.
@@ -31,6 +34,8 @@ class Lease {
     this.isStuck = false;
     this.askedAt = monotonicNs();
     this.stopAskedAt = -Infinity;
+    this.endedAt = Infinity;
+    this.guard = undefined; // It stands in for the watchdog while the event loop is blocked.
     this.onFirstSign = undefined;
     this.onConfirmed = undefined;
     this.extend(grant);
@@ -44,7 +49,19 @@ class Lease {
       return;
     }
     clearTimeout(this.expiry);
-    this.expiry = setTimeout(() => this.end('expired'), left);
+    this.expiry = setTimeout(() => this.expireUnless(() => this.line !== line && this.timeLeft() > 0), left);
+  }
+
+  // After a stall or a blocked event loop, a later deadline may be waiting to be read.
+  catchUp(hasTime = () => this.timeLeft() > 0) {
+    this.session.catchUp(this, () => !this.isDropped && !this.isStuck && !hasTime());
+    return hasTime();
+  }
+
+  expireUnless(hasTime) {
+    if (this.catchUp(hasTime) || this.ending.signal.aborted) return;
+    this.end('expired');
+    this.session.explainExpiry();
   }
 
   // Takes a deadline of a newer token, which the daemon grants if a hand-over is called off. The work gets no time from
@@ -55,20 +72,36 @@ class Lease {
 
   // Runs the work. In the result, `ended` is the reason of the signal if the leadership did not outlast the work, and
   // `lateness` what to log if its last deadline did not. If the work succeeds, `confirm` runs before the result counts.
-  async run(work, confirm) {
+  async run(work, { releaseOnError }, confirm) {
     const { signal } = this.ending;
+    const timeLeft = () => (this.catchUp() ? this.timeLeft() : 0);
     try {
-      await work({ token: this.token, signal, mayAct: () => this.mayAct(), timeLeft: () => this.timeLeft() });
-      const returnedAt = monotonicNs();
+      await work({ token: this.token, signal, mayAct: () => this.mayAct(), timeLeft });
+      const returnedAt = this.noteReturn();
       if (confirm) await confirm();
       return { ended: signal.reason, failed: false, lateness: this.lateness(returnedAt) };
     } catch (error) {
+      const lateness = this.lateness(this.noteReturn());
       const obeyed = signal.aborted && (error === signal.reason || Object(error).name === 'AbortError');
-      return { ended: signal.reason, failed: !obeyed, error, lateness: this.lateness(monotonicNs()) };
+      if (obeyed && !releaseOnError) await this.awaitShortSteps();
+      return { ended: signal.reason, failed: !obeyed, error, lateness };
     } finally {
-      clearTimeout(this.watchdog);
       this.drop('left');
     }
+  }
+
+  // Work that has returned is not stuck. But it may have been, while the event loop was blocked. Returns the time.
+  noteReturn() {
+    const returnedAt = monotonicNs();
+    if (this.ending.signal.aborted || this.guard.hasStruck()) this.catchUp();
+    this.stopWatching();
+    return returnedAt;
+  }
+
+  // A thrown abort ends Promise.all(), but not its other steps. Those have begun before the abort.
+  async awaitShortSteps() {
+    const left = SHORT_STEP - (monotonicNs() - this.endedAt) / 1e6;
+    if (left > 0 && !this.isNominal && !this.isDropped && !this.isStuck) await sleep(left);
   }
 
   // After a stall or a blocked event loop, the deadline may have passed before any timer could fire. A new deadline for
@@ -77,7 +110,6 @@ class Lease {
     const { signal } = this.ending;
     if (signal.aborted || this.timeLeft() > 0) return;
     clearTimeout(this.expiry);
-    clearTimeout(this.watchdog); // Work that has returned is not stuck.
     const isConfirmed = await new Promise((resolve) => {
       const giveUp = () => resolve(false);
       this.onConfirmed = () => resolve(true);
@@ -100,31 +132,48 @@ class Lease {
   // Ends the leadership, and calls `onStuck`, when the work has not called mayAct() for `stuckAfter`. That work may go
   // on at any moment, so it is shown no later deadline. Work that stops has no reason to ask any more, so it is not
   // stuck within its grace.
-  watch(name, options, onStuck) {
-    const { stuckAfter = Infinity, grace = 0, exitWhenStuck } = options;
-    const since = (moment) => (monotonicNs() - moment) / 1e6;
-    const left = Math.max(stuckAfter - since(this.askedAt), grace - since(this.stopAskedAt));
-    if (left === Infinity) return;
-    if (left > 0) {
-      this.watchdog = setTimeout(() => this.watch(name, options, onStuck), Math.min(left, LONGEST_TIMER));
-      return;
-    }
-    const why = `mayAct() was not called for ${stuckAfter} ms`;
-    if (exitWhenStuck) exitAsStuck(`bellwether: ${name}: ending the process: ${why}`);
-    this.isStuck = true;
-    clearTimeout(this.expiry);
-    this.end('stuck');
-    onStuck(why);
+  watch(suffix, { stuckAfter = Infinity, grace = 0, exitWhenStuck = false }, onStuck) {
+    const { election, stream, reportsEnd } = this.session;
+    const name = election + suffix;
+    const giveUp = (why) => {
+      if (exitWhenStuck) exitAsStuck(`bellwether: ${name}: ending the process: ${why}`);
+      this.isStuck = true;
+      this.stopWatching();
+      clearTimeout(this.expiry);
+      this.end('stuck');
+      onStuck(why);
+    };
+    const look = () => {
+      const since = (moment) => (monotonicNs() - moment) / 1e6;
+      const left = Math.max(stuckAfter - since(this.askedAt), grace - since(this.stopAskedAt));
+      if (left <= 0) giveUp(`mayAct() was not called for ${stuckAfter} ms`);
+      else if (left < Infinity) this.watchdog = setTimeout(lookAfterBlock, Math.min(left, LONGEST_TIMER));
+    };
+    const lookAfterBlock = () => {
+      this.catchUp(() => true); // A revoke that waits to be read begins the grace.
+      if (!this.isStuck) look();
+    };
+    const { token } = this;
+    this.guard = stream.watch({ token, name, suffix, stuckAfter, grace, exitWhenStuck, reportsEnd }, giveUp);
+    look();
+  }
+
+  stopWatching() {
+    clearTimeout(this.watchdog);
+    this.guard.end();
   }
 
   // A planned end, with which the grace begins.
   askToStop(reason) {
-    if (!this.ending.signal.aborted) this.stopAskedAt = monotonicNs();
+    if (this.ending.signal.aborted) return;
+    this.stopAskedAt = monotonicNs();
+    this.guard?.beginGrace();
     this.end(reason);
   }
 
   // No step may begin. One that has begun may go on until the deadline.
   end(reason) {
+    this.endedAt = Math.min(this.endedAt, monotonicNs());
     this.ending.abort(new BellwetherError(reason, `the leadership has ended: ${reason}`));
   }
 
@@ -146,6 +195,7 @@ class Lease {
 
   mayAct() {
     this.askedAt = monotonicNs();
+    this.guard.noteSign();
     if (this.onFirstSign) this.onFirstSign();
     this.onFirstSign = undefined;
     return this.checkClock();
@@ -153,7 +203,7 @@ class Lease {
 
   // Returns whether the leadership lasts.
   checkClock() {
-    if (this.timeLeft() === 0) this.end('expired');
+    this.expireUnless();
     return !this.ending.signal.aborted;
   }
 }

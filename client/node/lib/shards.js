@@ -17,7 +17,7 @@ async function leadShards(election, shards, work, options = {}) {
   const query = new URLSearchParams({ shards, ...wishesOf(options), ...promisesOf(options) });
   const request = requestOf(election, query, options);
   const pause = pauser(election, options, signal);
-  const share = new Share(election, shards, work, options, request.complain);
+  const share = new Share(shards, work, options, request.complain);
   const forget = onAbort(signal, () => share.leave());
   try {
     while (!signal.aborted) {

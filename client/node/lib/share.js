@@ -15,10 +15,11 @@ const holdsUpParting = (term) => counts(term) && (runs(term) || term.lease.until
 
 // It outlasts the streams that bring the shards.
 class Share {
-  constructor(election, shards, work, options, complain) {
-    Object.assign(this, { election, shards, work, options, complain });
-    // For each shard: `grant`, the newest until it is given back, and `term`, one call of the work. That may be slow to
-    // stop, and have an older token. It `lingers` if it runs on and has lost its shard.
+  constructor(shards, work, options, complain) {
+    Object.assign(this, { shards, work, options, complain });
+    // For each shard: `grant`, the newest until it is given back, `line`, the deadline with which its work begins, and
+    // `term`, one call of the work. That may be slow to stop, and have an older token. It `lingers` if it runs on and
+    // has lost its shard.
     this.seats = new Map();
     this.session = undefined;
     this.hasWorked = false;
@@ -81,10 +82,9 @@ class Share {
     return this.until(() => !this.any(counts));
   }
 
-  async read(session) {
-    for (;;) {
-      const heard = await session.nextEvent();
-      if (session !== this.session) return;
+  read(session) {
+    return session.read((heard) => {
+      if (session !== this.session) return true;
       if (heard.event === 'granted') this.take(heard);
       if (heard.event === 'extended') this.extend(heard.shards, heard);
       if (heard.event === 'revoke') this.revoke(heard);
@@ -92,7 +92,8 @@ class Share {
         for (const { term } of this.seats.values()) if (term) term.lease.drop(heard.reason);
         throw heard.reason === 'limit' ? later(heard.text) : refusalOf(heard);
       }
-    }
+      return false;
+    });
   }
 
   take(grant) {
@@ -109,14 +110,21 @@ class Share {
     const left = timeLeftOf(heard);
     for (const seat of shards.map((shard) => this.seats.get(shard))) {
       if (!seat || !seat.grant) continue;
-      const { token, nominal } = seat.grant;
+      const { grant } = seat;
       if (seat.term) {
-        if (seat.term.lease.token === token) seat.term.lease.extend(heard, left);
+        if (seat.term.lease.token === grant.token) seat.term.lease.extend(heard, left);
         else seat.term.lease.noteDeadlineOfHost(heard);
       } else if (left > 0) {
-        this.run(seat, new Lease({ ...heard, token, nominal }));
+        // This line may be read within the mayAct() of another shard, where no work must begin.
+        seat.line = heard;
+        Promise.resolve().then(() => this.begin(seat, grant));
       }
     }
+  }
+
+  begin(seat, grant) {
+    if (seat.grant !== grant || seat.term || timeLeftOf(seat.line) === 0) return;
+    this.run(seat, new Lease({ ...seat.line, token: grant.token, nominal: grant.nominal }, this.session));
   }
 
   revoke({ shard, token, reason }) {
@@ -132,7 +140,7 @@ class Share {
     const term = seat.term = { lease };
     this.hasWorked = true;
     if (this.session.reportsStart) lease.onFirstSign = () => this.reportOfRun('started', shard, lease);
-    lease.watch(`${this.election}-${shard}`, this.options, (why) => {
+    lease.watch(`-${shard}`, this.options, (why) => {
       term.outcome = STUCK;
       this.reportOfRun('ended', shard, lease, STUCK);
       if (!term.lingers) this.releaseAfter(lease.untilReport(), seat);
@@ -140,7 +148,7 @@ class Share {
       this.complain(`giving up shard ${shard}: ${why}`);
     });
     const work = (lead) => this.work({ ...lead, shard, shards: this.shards });
-    const { ended, failed, error, lateness } = await lease.run(work);
+    const { ended, failed, error, lateness } = await lease.run(work, this.options);
     term.hasSettled = true;
     if (!ended) term.outcome = { status: Number(failed) };
     if (term.lingers) {

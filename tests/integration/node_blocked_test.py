@@ -1,0 +1,235 @@
+#!/usr/bin/env python3
+"""Work in Node.js that blocks its event loop, or whose process stalls, with real daemons."""
+
+import shutil
+import signal
+import subprocess
+import time
+
+import harness
+from harness import ROOT, holds, run, until
+from integration.clients.fake import order
+from integration.clients.packages import oldest
+
+PACKAGE = ROOT / "client/node"
+LEASE, SESSION_TIMEOUT = 2, 3  # Seconds.
+
+# block() lasts until a line of input.
+PRELUDE = """const fs = require('node:fs');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { lead, leadShards, lock, once } = require(process.argv[1]);
+const say = (...words) => fs.writeSync(1, `${words.join(' ')}\\n`);
+const block = () => fs.readSync(0, Buffer.alloc(99));
+const nap = (ms) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
+const stop = new AbortController();
+const calls = {
+  service: (work, options) => lead('service', work, options),
+  shard: (work, options) => leadShards('shard', 1, async (it) => {
+    await work(it);
+    stop.abort();
+  }, { ...options, signal: stop.signal }),
+  lock: (work, options) => lock('lock', work, options),
+  job: (work, options) => once('job', '1d', work, options),
+};
+const call = (...given) => calls[process.argv[2]](...given).then(() => say('success'), (error) => say(error.code));
+"""
+KINDS = "service", "shard", "lock", "job"
+
+BLOCKS = "call(({ mayAct }) => { say('begins'); block(); say('may act:', mayAct()); }, %s)"
+STEPS = """call(async ({ mayAct }) => {
+  say('begins');
+  while (mayAct() && !fs.existsSync('enough')) await sleep(20);
+  say('may act:', mayAct());
+})"""
+
+
+class _Programs(harness.TestCase):
+    def hosts(self, **options):
+        harness.need("node")
+        self.place = self.folder()
+        return self.mesh("a b c", f'[local]\nsession_timeout = "{SESSION_TIMEOUT}s"', lease=LEASE, **options)
+
+    def start(self, host, code, kind="", package=PACKAGE):
+        return host.spawn(oldest("node"), "-e", PRELUDE + code, package, kind, stdin=subprocess.PIPE, cwd=self.place)
+
+    def begin(self, host, code, kinds=KINDS, **options):
+        programs = [self.start(host, code, kind, **options) for kind in kinds]
+        for program in programs:
+            program.until_says("begins")
+        return programs
+
+    def rivals(self, host, kinds):
+        return [self.start(host, "call(() => say('takes over'))", kind) for kind in kinds]
+
+    def assert_succeed(self, programs):
+        for program in programs:
+            self.assertEqual((program.wait(), program.output()), (0, "begins\nmay act: true\nsuccess\n"))
+
+
+class Blocks(_Programs):
+    def block_beyond_the_session_timeout(self, mesh, host, session_timeout):
+        holders = self.begin(host, BLOCKS % "{}")
+        rivals = self.rivals(mesh["b"], ("service", "lock") if host is mesh["a"] else ("lock",))
+        holds(lambda: not any(each.output() for each in rivals), "the rivals wait", session_timeout + 2 * LEASE)
+        named = [f"process {holder.pid} " for holder in holders[2:]]
+        until(lambda: any(each in host.cli("status", status=None).text for each in named), "status names one")
+        for holder in holders:
+            order(holder, "go on")
+        self.assert_succeed(holders)
+        rivals[-1].until_says("takes over")
+
+    def test_a_step_that_blocks_keeps_the_lead(self):
+        mesh = self.hosts()
+        self.block_beyond_the_session_timeout(mesh, mesh["a"], SESSION_TIMEOUT)
+
+    def test_a_step_that_blocks_keeps_the_lead_on_a_worker(self):
+        mesh = self.hosts(workers=1)
+        worker = mesh.worker("w1")
+        worker.start()
+        self.block_beyond_the_session_timeout(mesh, worker, 10)  # The file of a worker has the default.
+
+    def test_steps_without_a_turn_of_the_loop_go_on_and_learn_of_a_pause(self):
+        a, b, _ = self.hosts()
+        code = """call(({ mayAct }) => {
+          say('begins');
+          while (mayAct() && !fs.existsSync('enough')) nap(%d);
+          say('may act:', mayAct());
+        })"""
+        service, = self.begin(a, code % 1, ["service"])
+        holders = self.begin(a, code % 1, ["lock"]) + self.begin(a, code % (1500 * LEASE), ["job"])
+        rival, = self.rivals(b, ["service"])
+        holds(lambda: "may act" not in service.output(), "it works", SESSION_TIMEOUT + 2 * LEASE)
+        (self.place / "enough").touch()
+        self.assert_succeed([*holders, service])
+        rival.until_says("takes over")
+        (self.place / "enough").unlink()
+        service, = self.begin(a, code % 1, ["service"])
+        a.spawn("bellwether", "pause", "service")
+        service.until_says("may act: false")
+
+    def test_a_blocked_call_that_waits_holds_up_no_other_host(self):
+        a, b, _ = self.hosts()
+        holder, = self.begin(a, BLOCKS % "{}", ["lock"])
+        code = "call(() => say('its turn')); setTimeout(() => { say('blocks'); block(); }, 2000)"
+        waiter = self.start(a, code, "lock")
+        waiter.until_says("blocks")
+        order(holder, "go on")
+        self.assert_succeed([holder])
+        self.rivals(b, ["lock"])[0].until_says("success")
+        order(waiter, "go on")
+        waiter.until_says("its turn\nsuccess")
+
+
+class Limits(_Programs):
+    def test_stuck_after_gives_up_blocked_work_and_the_mesh_says_why(self):
+        a, b, _ = self.hosts()
+        holders = self.begin(a, BLOCKS % "{ stuckAfter: 1500 }")
+        self.begin(b, STEPS, ("service", "shard", "lock"))
+        for name in "service", "shard-0":
+            until(lambda: "was stuck" in b.cli("history", "--election", name).text, "the history has the cause")
+        until(lambda: [job["result"] for job in b.status()["jobs"]] == ["failed"], "the job has failed")
+        for holder in holders:
+            order(holder, "go on")
+            holder.until_says("may act: false")
+            holder.until_says("mayAct() was not called for 1500 ms")
+
+    def test_exit_when_stuck_ends_a_blocked_process(self):
+        a, _, _ = self.hosts()
+        for holder in self.begin(a, BLOCKS % "{ stuckAfter: 1500, exitWhenStuck: true }"):
+            self.assertEqual(holder.wait(), -signal.SIGKILL)
+            self.assertIn("ending the process: mayAct() was not called for 1500 ms", holder.output())
+
+    def test_blocked_work_is_not_stuck_within_its_grace(self):
+        a, _, _ = self.hosts()
+        service, = self.begin(a, BLOCKS % "{ stuckAfter: 5000, exitWhenStuck: true, grace: 60000 }", ["service"])
+        pause = a.spawn("bellwether", "pause", "service")
+        holds(service.is_running, "the step goes on", 7)
+        order(service, "go on")
+        self.assertEqual(pause.wait(), 0)
+        self.assertEqual(service.output(), "begins\nmay act: false\n")
+
+    def test_a_service_that_blocks_for_ever_fails_over_with_its_inner_lock(self):
+        package = shutil.copytree(PACKAGE, self.folder() / "package")
+        source = package / "lib/reader-source.js"
+        self.assertIn("LONGEST_BLOCK = 300000;", source.read_text())
+        source.write_text(source.read_text().replace("LONGEST_BLOCK = 300000;", "LONGEST_BLOCK = 4000;"))
+        a, b, _ = self.hosts()
+        code = "call(() => lock('inner', () => { say('begins'); block(); }))"
+        holder, = self.begin(a, code, ["service"], package=package)
+        self.begin(b, code, ["service"])
+        order(holder, "go on")
+        holder.until_says("the event loop was blocked for five minutes")
+
+
+class Stalls(_Programs):
+    def signal(self, programs, number):
+        for program in programs:
+            program.send_signal(number)
+
+    def test_a_stall_of_the_process_ends_no_job_or_lock(self):
+        a, _, _ = self.hosts()
+        holders = self.begin(a, STEPS, ["lock", "job"])
+        for seconds in 0.85 * LEASE, 1.1 * LEASE, SESSION_TIMEOUT + 2 * LEASE:
+            self.signal(holders, signal.SIGSTOP)
+            time.sleep(seconds)
+            self.signal(holders, signal.SIGCONT)
+            holds(lambda: all(each.output() == "begins\n" for each in holders), "they work on", LEASE)
+        (self.place / "enough").touch()
+        self.assert_succeed(holders)
+
+    def test_no_step_begins_if_the_daemon_has_stalled_too(self):
+        a, b, _ = self.hosts()
+        holder, = self.begin(a, BLOCKS % "{}", ["lock"])
+        holder.send_signal(signal.SIGSTOP)
+        time.sleep(LEASE / 4)  # A deadline waits to be read.
+        a.pause()
+        self.rivals(b, ["lock"])[0].until_says("takes over")
+        order(holder, "go on")
+        holder.send_signal(signal.SIGCONT)
+        holder.until_says("may act: false")
+
+    def test_a_frozen_service_fails_over(self):
+        a, b, _ = self.hosts()
+        self.signal(self.begin(a, STEPS, ["service"]), signal.SIGSTOP)
+        self.rivals(b, ["service"])[0].until_says("takes over")
+
+
+class Surroundings(_Programs):
+    KEEPS = "call(({ mayAct }) => { say('begins'); nap(%d); say('may act:', mayAct()); })" % (1500 * LEASE)
+
+    def script(self, code):
+        file = self.folder() / "program.js"
+        prelude = PRELUDE.replace("process.argv[1]", repr(str(PACKAGE))).replace("process.argv[2]", "'lock'")
+        file.write_text(prelude + code)
+        return file
+
+    def test_the_thread_works_below_a_worker_thread_and_in_a_cluster(self):
+        a, _, _ = self.hosts()
+        for code in ("const threads = require('node:worker_threads');"
+                     "if (threads.isMainThread) new threads.Worker(__filename); else %s;",
+                     "const cluster = require('node:cluster');"
+                     "if (cluster.isPrimary) cluster.fork(); else %s.then(() => process.disconnect());"):
+            self.assert_succeed([a.spawn(oldest("node"), self.script(code % self.KEEPS))])
+
+    def test_the_thread_needs_no_file_beside_a_bundle(self):
+        harness.need("esbuild")
+        a, _, _ = self.hosts()
+        bundle = self.folder() / "bundle.js"
+        run("esbuild", self.script(self.KEEPS), "--bundle", "--platform=node", "--minify", "--keep-names",
+            f"--outfile={bundle}")
+        self.assert_succeed([a.spawn(oldest("node"), bundle)])
+
+    def test_without_the_thread_a_lock_works_and_its_loss_is_explained(self):
+        a, _, _ = self.hosts()
+        flags = [flag for flag in ("--permission", "--experimental-permission", "--allow-net")
+                 if run("node", "--help").text.count(f"  {flag} ")]
+        if not flags:
+            self.skipTest("this Node.js has no permissions")
+        node = "node", "--no-warnings", *flags, "--allow-fs-read=*"
+        self.assert_succeed([a.spawn(*node, self.script(self.KEEPS.replace("nap(", "void (")))])
+        a.spawn(*node, self.script(self.KEEPS)).until_says("add --allow-worker")
+        self.assert_succeed([a.spawn(*node, "--allow-worker", self.script(self.KEEPS))])
+
+
+if __name__ == "__main__":
+    harness.main()
