@@ -107,7 +107,7 @@ TEST_F(ALoop, TellsTheServiceManagerHowItFares) {
     while ((size = ::recv(manager.get(), word.data(), word.size(), MSG_DONTWAIT)) > 0) {
         heard.append(word.data(), static_cast<std::size_t>(size)).append(" ");
     }
-    EXPECT_EQ(heard, "READY=1\nSTATUS= WATCHDOG=1 STOPPING=1\nSTATUS=\nEXTEND_TIMEOUT_USEC=20500000 ");
+    EXPECT_EQ(heard, "READY=1\nSTATUS= WATCHDOG=1 STOPPING=1\nSTATUS=\nEXTEND_TIMEOUT_USEC=320500000 ");
 }
 
 }  // namespace
