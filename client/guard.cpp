@@ -1,10 +1,13 @@
 #include "client/guard.hpp"
 
+#include <linux/futex.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
-#include <chrono>
+#include <climits>
+#include <ctime>
 #include <new>
-#include <thread>
 
 #include "client/clock.hpp"
 
@@ -34,20 +37,24 @@ bool Guard::may_act() const noexcept {
         const Time clock{Duration{content_->clock_ns.load(std::memory_order_relaxed)}};
         const Time time = now();
         if (time < until) return clock <= time;
-        if (until == Time{} || !wait_for_session(time)) return false;
+        if (until == Time{} || !wait_for_session(until, time)) return false;
     }
 }
 
-// After a stall of the process, this thread may run before the one that reads the extensions. Waits a moment, or
-// returns false if the session has had its time.
-bool Guard::wait_for_session(Time time) const noexcept {
+// After a stall of the process, this thread may run before the one that reads the extensions. Waits until that one has
+// changed the deadline that has `passed`. Returns false if it has had its time for that.
+bool Guard::wait_for_session(Time passed, Time time) const noexcept {
     const std::int64_t ns = time.time_since_epoch().count();
     const std::int64_t patience = content_->patience_ns;
     if (patience == 0) return false;
     std::int64_t waits_until = 0;
-    const bool is_first = content_->waits_until_ns.compare_exchange_strong(waits_until, ns + patience);
-    if (!is_first && ns >= waits_until) return false;
-    std::this_thread::sleep_for(std::chrono::milliseconds{1});
+    if (content_->waits_until_ns.compare_exchange_strong(waits_until, ns + patience)) waits_until = ns + patience;
+    const std::uint32_t changes = content_->changes;
+    if (valid_until() != passed) return true;
+    const std::int64_t left = waits_until - ns;
+    if (left <= 0) return false;
+    const timespec timeout{.tv_sec = left / 1'000'000'000, .tv_nsec = left % 1'000'000'000};
+    ::syscall(SYS_futex, &content_->changes, FUTEX_WAIT_PRIVATE, changes, &timeout);
     return true;
 }
 
@@ -73,11 +80,17 @@ void Mandate::give(Token token, Time clock, Time valid_until) {
         content_->token.store(token.value, std::memory_order_release);
     }
     content_->clock_ns.store(clock.time_since_epoch().count(), std::memory_order_relaxed);
-    content_->valid_until_ns.store(valid_until.time_since_epoch().count(), std::memory_order_release);
-    content_->waits_until_ns = 0;
+    set_deadline(valid_until);
 }
 
-void Mandate::withdraw() { content_->valid_until_ns.store(0, std::memory_order_release); }
+void Mandate::withdraw() { set_deadline(Time{}); }
+
+void Mandate::set_deadline(Time valid_until) {
+    content_->valid_until_ns.store(valid_until.time_since_epoch().count(), std::memory_order_release);
+    ++content_->changes;
+    const bool is_awaited = content_->waits_until_ns.exchange(0) != 0;
+    if (is_awaited) ::syscall(SYS_futex, &content_->changes, FUTEX_WAKE_PRIVATE, INT_MAX);
+}
 
 void Mandate::let_guards_wait(Duration patience) { content_->patience_ns = patience.count(); }
 

@@ -31,6 +31,7 @@ struct Content {
     std::atomic<std::int64_t> patience_ns;
     // When that wait ends, as set by the first Guard that waits for this deadline; 0: none has waited.
     mutable std::atomic<std::int64_t> waits_until_ns;
+    std::atomic<std::uint32_t> changes;  // Of the deadline. A Guard that waits sleeps on this futex.
 };
 
 }  // namespace guard_page
@@ -52,7 +53,7 @@ private:
     friend class Mandate;
     explicit Guard(std::shared_ptr<const guard_page::Content> content) : content_{std::move(content)} {}
 
-    [[nodiscard]] bool wait_for_session(protocol::Time time) const noexcept;
+    [[nodiscard]] bool wait_for_session(protocol::Time passed, protocol::Time time) const noexcept;
 
     std::shared_ptr<const guard_page::Content> content_;
 };
@@ -75,6 +76,8 @@ public:
     [[nodiscard]] Guard guard() const { return Guard{content_}; }
 
 private:
+    void set_deadline(protocol::Time valid_until);
+
     std::shared_ptr<guard_page::Content> content_;
 };
 

@@ -14,10 +14,10 @@
 #include <new>
 #include <optional>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "client/clock.hpp"
+#include "tests/support/mesh_sockets.hpp"
 #include "tests/support/patient_node.hpp"
 #include "tests/support/temporary_directory.hpp"
 
@@ -131,7 +131,7 @@ protected:
         ASSERT_TRUE(await<Joined>());
         node_->grant(first, 2s);
         ASSERT_TRUE(await<Granted>());
-        std::this_thread::sleep_for(2100ms);
+        ASSERT_TRUE(tests::eventually([&] { return now() > *session_->valid_until(); }));
     }
 };
 
