@@ -230,6 +230,14 @@ class FlaskWithThreads(_WithThreads):
     python, framework, application, work, options = PYTHON, "flask", FLASK, IN_FLASK, ["--threads", "2"]
 
 
+class FlaskUnderGevent(_EachEnd):
+    python, framework, application, work, options = PYTHON, "flask, gevent", FLASK, IN_FLASK, ["-k", "gevent"]
+
+    def ends(self):
+        """At Ctrl-C, this worker exits a second time, which breaks off the wait for the step."""
+        return {name: end for name, end in super().ends().items() if name != "Ctrl-C"}
+
+
 class DjangoWithThreads(_EachEnd, _WithThreads):
     python, framework, application, options = NEW_PYTHON, "django", DJANGO, ["--threads", "2"]
 
