@@ -7,6 +7,7 @@ import time
 import harness
 from harness import PYTHON, ROOT, Systemd, manual, until
 from harness.places import RELEASES, release
+from harness.user import NewUser
 from integration.clients.cpp import Compiling
 
 JOB = "bellwether run --election backup --once-per 1d --"
@@ -89,7 +90,8 @@ class OnAVoter(harness.TestCase):
     def test_without_a_service_manager_a_job_has_its_grace_before_docker_would_kill(self):
         host, _, voter = self.hosts()
         job = begun(host, *JOB.split(), "sh", "-c", OBEYS)
-        lock = begun(host, "bellwether", "run", "--election", "stock", "--lock", "--", "sh", "-c", "echo begins; sleep 2")
+        lock = begun(host, "bellwether", "run", "--election", "stock", "--lock", "--",
+                     "sh", "-c", "echo begins; sleep 2")
         told = time.monotonic()
         host.stop()
         self.assertTrue(4 <= time.monotonic() - told < 10)
@@ -152,6 +154,15 @@ class OnAWorker(OnAVoter):
             worker.start()
             worker.until_ready()
         return *workers, mesh["a"]
+
+
+class UnderDev(harness.TestCase):
+    def test_a_stop_asks_a_lock_to_end_at_once(self):
+        user = NewUser(self)
+        node = user.start_dev_node()
+        lock = begun(user, "bellwether", "run", "--election", "stock", "--lock", "--", "sh", "-c", OBEYS)
+        self.assertEqual((node.stop(), lock.wait()), (0, 123))
+        self.assertNotIn("the stop waits", node.output())
 
 
 class StallInCpp(Compiling):

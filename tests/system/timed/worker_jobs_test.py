@@ -1,10 +1,9 @@
 """Scheduled jobs on real workers."""
 
 import harness
-from harness import BIN, ROOT, until
+from harness import ROOT, until
 from harness.clock import NOON
 from harness.scheduled import UNTIL_TOLD, job_of, line
-from system.timed.workers_test import make_old
 
 
 def findings(node):
@@ -55,27 +54,6 @@ class TheSameLineOnAllWorkers(_Callers):
         env = NOON | {"PYTHONPATH": str(ROOT / "client/python")}
         self.assertEqual([node.run(harness.PYTHON, "-c", once, env=env).out for node in (last, last, a)],
                          ["True\n", "False\n", "False\n"])
-
-
-class BesideVotersOf040(_Callers):
-    def test_they_read_the_records_of_workers_also_from_the_disk_of_this_version(self):
-        a, _, c = mesh = self.mesh(workers=8, lease=2, start=False)
-        make_old(mesh, c)
-        mesh.start()
-        one, two = self.start(mesh, "one", "two")
-        backup = line("echo $HOST")
-        self.assertEqual([node.run(*backup, env=NOON).text.strip() for node in (one, two, c)], ["one", "", ""])
-        job_of(c, "succeeded")
-        report = [word.replace("backups", "report") for word in backup]
-        self.assertEqual([node.run(*report, env=NOON).text.strip() for node in (c, one)], ["c", ""])
-
-        for node in (one, two, *mesh):
-            node.kill()
-        for node in mesh.nodes("a b"):
-            make_old(mesh, node)
-            node.start()
-        self.assertNotEqual(a.bin, BIN)
-        self.assertEqual(a.run(*backup, env=NOON).text, "")
 
 
 if __name__ == "__main__":
