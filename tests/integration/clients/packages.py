@@ -34,6 +34,7 @@ class Package:
     """A subclass names its folder in client/, and says how to install its package and to build a program."""
 
     after_sigterm = 0  # The exit status.
+    default_grace = {}  # In the query of a service.
     release = None  # The commit from which the package and its driver come, in place of the checkout.
 
     @classmethod
@@ -122,6 +123,7 @@ class Java(Package):
     package, source, tools = "java", "Driver.java", ("java", "javac")
     new_project = from_archive = ""
     after_sigterm = 143
+    default_grace = {"grace_ms": "18000"}  # The interrupt comes after 8 s, and then the work has the usual 10 s.
 
     @classmethod
     def program(cls, project, text):

@@ -318,8 +318,8 @@ def error_after_loss(scene):
 
 
 def blocks_too_long(scene):
-    """The work never hears of the loss, so only the daemon can tell the call."""
-    holder = scene.hold("block")
+    """The work never hears of the loss, because it returns straight from its blocking step."""
+    holder = scene.hold("block", stuck_after=3)
     waiter = scene.queue()
     holder.count_as_ended()
     scene.follows_after_deadline(holder, waiter)
@@ -359,8 +359,26 @@ def stuck(scene):
 
 
 def stalls(scene):
-    """The work returns as soon as its process runs again."""
+    """The stall outlasts `session_timeout`, and yet the holder keeps its lock."""
+    def is_named():
+        return any(each["code"] == "holder_silent" and scene.cell.name in str(each)
+                   for each in scene.host.http("/mesh").json["findings"])
+
     holder = scene.hold()
+    waiter = scene.queue()
+    holder.process.send_signal(signal.SIGSTOP)
+    harness.until(is_named, "the host names the silent holder", pause=0.5)
+    harness.holds(lambda: not waiter.has("begins"), "the other host waits", scene.hosts.lease + 1, 0.25)
+    holder.process.send_signal(signal.SIGCONT)
+    goes_on(holder)
+    finishes(holder)
+    scene.follows_at_once(holder, waiter)
+    scene.assert_silent()
+
+
+def stalls_too_long(scene):
+    """The work returns as soon as its process runs again."""
+    holder = scene.hold(stuck_after=3)
     waiter = scene.queue()
     holder.process.send_signal(signal.SIGSTOP)
     holder.count_as_ended()
@@ -388,8 +406,8 @@ def is_interrupted(holder, reason=""):
 
 
 ENDS = [*rows(blocks_too_long, ways=("Node",)), *rows(echoed_cancellation, ways=TOLD_OF_CANCELLATION),
-        *rows(stalls, stuck, error_after_loss, forks, cancelled_work, beside_lead, transfer, pause, cancelled_wait,
-              exits, no_descriptor)]
+        *rows(stalls, stalls_too_long, stuck, error_after_loss, forks, cancelled_work, beside_lead, transfer, pause,
+              cancelled_wait, exits, no_descriptor)]
 
 
 # --- What affects a whole host. The cells of one row share it ---
