@@ -62,6 +62,8 @@ ci_packages=(
     libpopt0                                                   # For the unpacked logrotate.
     python3-psycopg                                            # For the relay between two databases.
     gunicorn python3-flask python3-starlette uvicorn           # Run the Python service under a server.
+    python3-gevent                                             # Blocks a whole process of Python.
+    esbuild                                                    # Bundles a program of Node.js.
     nftables                                                   # Drops packets.
     strace                                                     # Lets reads fail.
     libarchive-tools                                           # Has the tar of macOS.
