@@ -16,7 +16,8 @@ from types import TracebackType
 from typing import Any, NamedTuple, TypeVar, Union
 
 from bellwether import _platform, _threads
-from bellwether._leadership import Leadership, log
+from bellwether._leadership import Leadership
+from bellwether._log import log
 from bellwether._node import Error, Folder, Stopped, find
 from bellwether._outcome import CLEAN_STOP, STUCK, UNASKED, Outcome, is_orderly, outcome_of
 from bellwether._pace import Pace, limit, pace_of
@@ -436,7 +437,9 @@ class Lead(Leadership):
     def _hear_as_leader(self, session: Session, heard: dict[str, Any]) -> None:
         event = heard["event"]
         if event == "extended" and heard["token"] == self.token:
-            self._extend(*session.deadlines(heard))
+            self._extend(*session.deadlines(heard, has_begun=True))
+        elif event == "alive":
+            self._extension_due = session.due_after_alive(self._extension_due)
         elif event in ("granted", "extended"):
             self._note_newer_token(heard)
         elif event == "revoke":

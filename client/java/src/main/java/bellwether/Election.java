@@ -105,7 +105,8 @@ public final class Election {
     /**
      * Ends a leadership, with the reason {@code stuck}, whose work has not called {@link Leadership#mayAct()} for so
      * long. The next leader begins when the last deadline has passed. A step that ignores the interrupt then goes on
-     * beside it, unless {@link #exitWhenStuck} is set.
+     * beside it, unless {@link #exitWhenStuck} is set. A process that cannot run at all keeps its job or lock for so
+     * long, too, and at least for {@code session_timeout}.
      *
      * @param stuckAfter longer than the longest step. By default there is no limit
      * @return an election with this setting
@@ -143,15 +144,15 @@ public final class Election {
      * allows no grace. The call fails with {@code bad_request} if the daemon cannot wait so long.
      *
      * @param grace up to 1 h, or more than 1 s below a {@code handover_timeout} that the file sets. By default,
-     *     {@code once} has 25 s, or as much of that as the daemon gives; other work has none, but see {@link #lock} for
-     *     SIGTERM
+     *     {@code once} has 25 s, or as much of that as the daemon gives. {@code lead} and shards have 8 s, but none at
+     *     SIGTERM or {@link Call#close()}. A lock has none, but see {@link #lock} for SIGTERM
      * @return an election with this setting
      */
     public Election grace(Duration grace) {
         if (grace.isNegative() || grace.compareTo(LONGEST_HANDOVER) > 0) {
             throw new IllegalArgumentException("grace must be from 0 to 1 h, or below handover_timeout, not " + grace);
         }
-        return with(copy -> copy.grace = new Grace(grace.toNanos(), true));
+        return with(copy -> copy.grace = new Grace(grace.toNanos(), Grace.Kind.NAMED));
     }
 
     /**
@@ -205,7 +206,8 @@ public final class Election {
      *
      * @param per the length of a slot. It divides an hour, divides a day, or is 1 to 7 whole days
      * @param job what is done once
-     * @return true if the job has succeeded here, also for the mesh; false if it has started elsewhere
+     * @return true if the job has succeeded here; false if it has started elsewhere. The mesh records that success too,
+     *     unless the daemon is stopping: the run then counts as interrupted
      * @throws BellwetherException in each other case
      */
     public boolean once(Duration per, Work job) {
