@@ -5,6 +5,7 @@
 #include "protocol/base/shards.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/core/node.hpp"
+#include "protocol/core/stop_waits.hpp"
 #include "protocol/msgpack/map_writer.hpp"
 #include "protocol/status/workers.hpp"
 #include "protocol/workers/limits.hpp"
@@ -42,8 +43,7 @@ std::vector<WorkerObstacle> obstacles_of(const Life& life, const Host& host, Tim
     const bool has_begun = now >= life.came + time_for_links;
     const bool lacks_links = !host.quorum.reached([&](NodeId voter) { return life.reaches(voter); });
     if (lacks_links && now >= life.links_since + time_for_links) all.push_back({WorkerFault::no_majority});
-    const bool waits_to_stop = std::ranges::count(last.report.troubles, "stop_waits", &Trouble::code) > 0;
-    if (last.draining && !waits_to_stop) all.push_back({WorkerFault::drained});
+    if (last.draining && !waits_to_stop(last)) all.push_back({WorkerFault::drained});
     if (last.unfit && has_begun) all.push_back({WorkerFault::unfit});
     const bool is_hindered = !all.empty();
     for (const WorkReport& work : life.works) {

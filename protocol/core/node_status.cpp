@@ -6,6 +6,7 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/core/node.hpp"
+#include "protocol/core/stop_waits.hpp"
 #include "protocol/peers/hearsay.hpp"
 #include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/limits.hpp"
@@ -65,8 +66,8 @@ PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
         .votes = peer.last.votes,
         .quarantine = peer.last.quarantine,
         .new_state = peer.last.new_state,
-        .leaving = peer.last.leaving,
-        .draining = peer.last.draining,
+        .leaving = peer.last.leaving || waits_to_stop(peer.last),
+        .draining = peer.last.draining && !waits_to_stop(peer.last),
         .unfit = peer.last.unfit,
         .same_membership = host.is_same_membership(peer.last.membership) && !host.is_of_other_mesh(peer.last),
         .same_config = peer.last.config_hash == host.setup.config_hash,

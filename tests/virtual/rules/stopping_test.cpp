@@ -144,14 +144,25 @@ TEST_P(AStop, GrantsAnInnerLockToTheLastStepOfAService) {
     EXPECT_TRUE(was_revoked(last));
 }
 
-TEST_P(AStop, GrantsAnInnerLockToAJobOnlyWhileThatMayGoOn) {
+TEST_P(AStop, GrantsAnInnerLockToTheLastStepOfAJob) {
     begin({.election = "backups", .stops_after = std::nullopt, .call = Call{.takes = 1min}, .is_of_package = true});
     stop(4s);
+    mesh.elapse(6s);
+    const SessionId inner = begin(lock);
+    mesh.elapse(3s);
+    EXPECT_FALSE(was_revoked(inner));
+}
+
+TEST_P(AStop, GrantsAnInnerLockToALockThatIsOlderThanTheSignal) {
+    const SessionId outer = begin({.election = "older", .is_lock = true});
+    mesh.elapse(1s);
+    stop();
     mesh.elapse(1s);
     const SessionId inner = begin(lock);
-    mesh.elapse(4s);
-    EXPECT_TRUE(was_revoked(inner));
-    mesh.elapse_without(acts(mesh.campaign(host, lock)), 3s);
+    mesh.resign(outer);
+    mesh.elapse_without(acts(mesh.campaign(host, {.election = "third", .is_lock = true})), 3s);
+    mesh.resign(inner);
+    expect_exit_within(2s);
 }
 
 TEST_P(AStop, RecordsAJobOfAPackageThatReturnsMeanwhileAsInterrupted) {
@@ -170,6 +181,17 @@ TEST(AVoterThatStops, CountsForTheMajorityWhileItsJobRuns) {
     mesh.command(1, {.kind = CommandKind::shutdown, .hold = 5min});
     mesh.elapse(1s);
     mesh.elapse_until(acts(mesh.campaign(2, {.election = "stock", .is_lock = true})), 1s);
+}
+
+TEST(AVoterThatStops, IsNotReadyForTheOthersWhileItsLockIsHeld) {
+    Cluster mesh{{.election = {.candidate = Candidacy::session}}};
+    mesh.elapse_until(acts(mesh.campaign(1, {.election = "stock", .is_lock = true})));
+    mesh.command(1, {.kind = CommandKind::shutdown, .hold = 5min});
+    mesh.elapse(2s);
+    ASSERT_TRUE(mesh.runs(1));
+    const Status status = mesh.status(2);
+    EXPECT_TRUE(status.peers.front().leaving);
+    EXPECT_FALSE(status.peers.front().draining);
 }
 
 TEST(AVoterThatStops, WaitsForNoStepBeyondTheLimitOfItsFile) {
