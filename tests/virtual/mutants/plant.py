@@ -29,7 +29,8 @@ INCLUDE = '#include "tests/virtual/mutants/bugs.hpp"\n'
 REPLACEMENT = r"in (\S+)\n((?:- .*\n)+)((?:\+ .*\n)+)"
 PARAGRAPH = (r"bug (?P<name>\w+)\n"
              r"breaks (?P<rule>[\d.]+): .+\n"
-             r"(?=caught )(?:caught in (?P<where>[\w-]+), seed (?P<seed>\d+)\n)?(?:caught by test (?P<test>[\w.*/]+)\n)?"
+             r"(?=caught )(?:caught in (?P<where>[\w-]+), seed (?P<seed>\d+)\n)?"
+             r"(?:caught by test (?P<test>[\w.*/]+)\n)?"
              rf"(?P<replacements>(?:{REPLACEMENT})+)")
 
 
