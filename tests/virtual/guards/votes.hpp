@@ -12,7 +12,7 @@ namespace bellwether::guards {
 
 class VoteGuards {
 public:
-    explicit VoteGuards(const protocol::Durable& stored) : found_{stored} {}
+    explicit VoteGuards(protocol::Durable stored) : found_{std::move(stored)} {}
 
     void check(Step& step, const protocol::Action& action);
 
