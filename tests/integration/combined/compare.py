@@ -11,7 +11,7 @@ from integration.combined.scene import Programs
 
 class Comparison(harness.TestCase):
     def play(self, release):
-        verdicts = play_table(self, Programs(self.folder(), release), table.chosen_cells())
+        verdicts = play_table(self, Programs(self.folder(), release), table.chosen(table.CELLS))
         print(f"\nThe packages of {release or 'this checkout'}:\n{judge.as_text(verdicts)}", flush=True)
         return verdicts
 

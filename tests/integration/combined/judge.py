@@ -104,19 +104,19 @@ def _excused(sentences, cell, field):
     return {fault for each in sentences if each.covers(cell) for fault in getattr(each, field).split()}
 
 
-def _complaint(cell, verdict, what, faults):
-    seen = "; ".join(f"{FAULTS[fault]} ({fault}: {verdict.faults.get(fault, 'not seen')})" for fault in sorted(faults))
+def _complaint(cell, verdict, what, faults, texts=FAULTS):
+    seen = "; ".join(f"{texts[fault]} ({fault}: {verdict.faults.get(fault, 'not seen')})" for fault in sorted(faults))
     return f"--- {cell.name} {what}: {seen}\n{verdict.evidence}"
 
 
-def against_limits(verdicts, limits):
+def against_limits(verdicts, limits, texts=FAULTS):
     """Complains of each fault that the manual does not state, and of each limit that has gone."""
     for cell, verdict in verdicts.items():
         stated = _excused(limits, cell, "faults")
         if faults := verdict.faults.keys() - stated - _excused(limits, cell, "sometimes"):
-            yield _complaint(cell, verdict, "is not right", faults)
+            yield _complaint(cell, verdict, "is not right", faults, texts)
         if faults := stated - verdict.faults.keys() - verdict.doubts:
-            yield _complaint(cell, verdict, "no longer has a limit that the manual states", faults)
+            yield _complaint(cell, verdict, "no longer has a limit that the manual states", faults, texts)
 
 
 def against_release(verdicts, of_release, limits, upgrade_steps):

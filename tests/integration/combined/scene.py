@@ -35,9 +35,9 @@ class Scene:
         self._record = folder / "record"
         self._record.touch()
 
-    def start(self, host):
+    def start(self, host, **more):
         variables = {"ELECTION": self.cell.name, "SHAPE": self.cell.shape, "PLANNED": self._planned, "HOST": host.name,
-                     "BELLWETHER_RUN_DIR": str(host.run_dir), "PYTHONPATH": ""}
+                     "BELLWETHER_RUN_DIR": str(host.run_dir), "PYTHONPATH": ""} | more
         with self._record.open("a") as record:
             self.processes[host.name] = harness.Process(self._command, self.folder / f"{host}.log", stdout=record,
                                                         cwd=self.folder, env=harness.places.environment() | variables)
@@ -96,12 +96,12 @@ class Scene:
             return "a" in self.exits and any(step.host == "b" for step in later)
         return first.end and later
 
-    def evidence(self):
+    def evidence(self, since=0):
         def since_end(moment):
             return f"{moment - (self.ended_at or 0):.1f} s" if moment else "now"
 
         lines = [f"a step on {step.host} from {since_end(step.begin)} to {since_end(step.end)}{step.is_cut * ', cut'}"
-                 for step in self.steps()[:6]]
+                 for step in self.steps() if (step.end or math.inf) > since][:6]
         for host, process in self.processes.items():
             if host in self.exits:
                 lines.append(f"{host} has ended at {since_end(self.exits[host])} with {process.returncode}")

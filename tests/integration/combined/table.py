@@ -4,6 +4,7 @@ import os
 import re
 from typing import NamedTuple
 
+import harness
 from integration.waiting.ways import PACKAGES
 
 SHAPES = ("service", "shard", "job", "late", "nested", "loop", "siblings")
@@ -40,21 +41,32 @@ class Sentence(NamedTuple):
     page: str
     text: str
     sometimes: str = ""  # These faults depend on a race.
+    language: str = ""  # The reason of the language, if the other languages have no such limit in the same row.
 
     def covers(self, cell):
         return re.fullmatch(self.cells, cell.name)
 
+    def check(self, cells, faults):
+        page = " ".join((harness.ROOT / self.page).read_text().replace("*", "").split())
+        assert self.text in page, f"{self.page} lacks it"
+        assert {*self.faults.split(), *self.sometimes.split()} <= faults.keys(), "it names an unknown fault"
+        rows = {cell[1:] for cell in cells if self.covers(cell)}
+        assert rows, "it covers no cell"
+        is_for_all = all(self.covers(cell) for cell in cells if cell[1:] in rows)
+        assert is_for_all or self.language, "the languages differ, and it names no reason"
+
+
+INTERRUPTS = "Java tells work of its end by an interrupt, which also ends the step's sleep"
 
 LIMITS = [
     Sentence("Java_(service|shard|job|nested|siblings)_restart", "cut", "docs/locks.md",
-             "In Java, the stop of a daemon interrupts an inner lock despite the grace around it."),
-    Sentence("Java_job_restart", "jobs log", "docs/locks.md",
-             "In Java, the stop of a daemon interrupts an inner lock despite the grace around it."),
-    Sentence("(Python|asyncio|Go|Node)_job_restart", "jobs log", "docs/packages.md",
-             "In Python, Go and Node.js, the stop of the daemon interrupts a job, even if the job finishes within its "
-             "grace."),
+             "In Java, the stop of a daemon can interrupt an inner lock despite the grace around it.",
+             language=INTERRUPTS),
+    Sentence(".*_job_restart", "jobs log", "docs/maintenance.md",
+             "Any other supervisor cannot be asked for time, so there it gets 4 s. Then it is asked to stop"),
     Sentence("(Go|Node)_job_sigterm", "jobs log", "docs/packages.md",
-             "In Go and Node.js, a job is also interrupted by its own context or signal."),
+             "In Go and Node.js, a job is also interrupted by its own context or signal.",
+             language="The work passes its context or signal on, and the package cannot see whether a call obeys it"),
     Sentence("asyncio_cancels_(drain|pause|restart)", "gap", "docs/packages.md",
              "A cancelled task costs a lease, too."),
     # The step uses up a part of that lease, so the gap may be short enough.
@@ -67,7 +79,7 @@ LIMITS = [
 UPGRADE_STEPS = []
 
 
-def chosen_cells():
-    cells = [cell for cell in CELLS if re.search(os.environ.get("BELLWETHER_CELLS", ""), cell.name)]
+def chosen(cells):
+    cells = [cell for cell in cells if re.search(os.environ.get("BELLWETHER_CELLS", ""), cell.name)]
     assert cells, "BELLWETHER_CELLS matches no cell"
     return cells

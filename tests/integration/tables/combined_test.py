@@ -13,7 +13,7 @@ from integration.combined.table import Cell, Sentence
 
 class Table(harness.TestCase):
     def test_each_cell_is_right_or_has_a_limit_that_the_manual_states(self):
-        verdicts = play_table(self, Programs(self.folder()), table.chosen_cells())
+        verdicts = play_table(self, Programs(self.folder()), table.chosen(table.CELLS))
         print("\n" + judge.as_text(verdicts))
         if complaints := list(judge.against_limits(verdicts, table.LIMITS)):
             self.fail("\n".join(["", *complaints]))
@@ -23,10 +23,7 @@ class Sentences(harness.TestCase):
     def test_each_stands_on_its_page_and_names_cells_and_faults(self):
         for sentence in table.LIMITS + table.UPGRADE_STEPS:
             with self.subTest(sentence.text):
-                page = " ".join((harness.ROOT / sentence.page).read_text().replace("*", "").split())
-                self.assertTrue(sentence.text in page, f"{sentence.page} lacks it")
-                self.assertTrue(any(map(sentence.covers, table.CELLS)))
-                self.assertLessEqual({*sentence.faults.split(), *sentence.sometimes.split()}, judge.FAULTS.keys())
+                sentence.check(table.CELLS, judge.FAULTS)
         self.assertLessEqual({step.page for step in table.UPGRADE_STEPS}, {"CHANGELOG.md"})
 
     def test_none_excuses_a_step_beside_the_next_holder(self):

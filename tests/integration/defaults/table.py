@@ -1,0 +1,66 @@
+"""The rows, the cells, and the limits that the manual states. __init__.py has the shapes, and ends.py the ends."""
+
+from typing import NamedTuple
+
+from integration.combined.table import INTERRUPTS, Sentence
+from integration.waiting.ways import PACKAGES
+
+KINDS = ("voter", "worker")
+PLAIN = ("service", "shard", "job", "lock")
+# The shape `brief` is `beside`, but its step is not made slow.
+ROWS = {
+    "stall": PLAIN,
+    "freeze": PLAIN,
+    "blocks": PLAIN,
+    "drain": ("service", "shard", "brief", "beside", "inner", "flush"),
+    "restart": (*PLAIN, "inner"),
+    "sigterm": ("service", "job", "flush"),
+    "outage": ("service", "job", "lock"),
+}
+
+
+class Cell(NamedTuple):
+    way: str
+    shape: str
+    end: str
+    kind: str
+
+    @property
+    def name(self):
+        """That of its election."""
+        return "_".join(self)
+
+    @property
+    def is_service(self):
+        """A shard counts as a service."""
+        return self.shape not in ("job", "lock")
+
+
+CELLS = [Cell(way, shape, end, kind) for end, shapes in ROWS.items() for kind in KINDS for shape in shapes
+         for way in PACKAGES]
+
+UNASKED = ("Work in Go and Java often watches only its context or interrupt. So that must come as soon as the process "
+           "wakes, since a frozen service may have a successor, and it cannot be taken back")
+
+LIMITS = [
+    Sentence(r".*_(service|shard)_freeze_.*", "beside", "docs/limits.md",
+             "A process that freezes, as in a long GC pause, after it has checked its deadline may act too late"),
+    Sentence(r"(Python|asyncio)_(service|shard)_blocks_.*", "beside moves", "client/python/README.md",
+             "A service or a shard keeps the lead for up to the daemon's `session_timeout`",
+             language="No thread of Python runs while a call holds the GIL, so the process looks frozen"),
+    Sentence(r"Go_(service|shard)_stall_.*", "", "client/go/README.md",
+             "So a stall of about one lease ends the leadership, and the process becomes a candidate again.",
+             sometimes="moves", language=UNASKED),
+    Sentence(r"Java_(service|shard)_stall_.*", "", "client/java/README.md",
+             "A stall for garbage collection of more than about half the lease can end the leadership",
+             sometimes="cut moves", language=UNASKED),
+    Sentence(r"Node_beside_drain_.*", "beside", "client/node/README.md",
+             "For longer steps side by side, use `Promise.allSettled()`, because `Promise.all()` leaves them running.",
+             language="`Promise.all()` rejects at the first abort, and the package sees only that outer promise"),
+    Sentence(r"Java_(service|shard|inner)_restart_.*", "cut", "client/java/README.md",
+             "The default of 8 s ends without that warning, and leaves the work 10 s more.", language=INTERRUPTS),
+    Sentence(r"Java_(service|flush)_sigterm_.*", "cut", "client/java/README.md",
+             "8 s, but none at SIGTERM or `close()`", language=INTERRUPTS),
+    Sentence(r".*_job_restart_.*", "jobs", "docs/maintenance.md",
+             "A package's job that returns during the stop is recorded as interrupted"),
+]
