@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Work in Node.js that blocks its event loop, or whose process stalls, with real daemons."""
 
+import re
 import shutil
 import signal
 import subprocess
@@ -16,7 +17,7 @@ LEASE, SESSION_TIMEOUT = 2, 3  # Seconds.
 
 # block() lasts until a line of input.
 PRELUDE = """const fs = require('node:fs');
-const { setTimeout: sleep } = require('node:timers/promises');
+const { setImmediate: turn, setTimeout: sleep } = require('node:timers/promises');
 const { lead, leadShards, lock, once } = require(process.argv[1]);
 const say = (...words) => fs.writeSync(1, `${words.join(' ')}\\n`);
 const block = () => fs.readSync(0, Buffer.alloc(99));
@@ -61,6 +62,14 @@ class _Programs(harness.TestCase):
     def rivals(self, host, kinds):
         return [self.start(host, "call(() => say('takes over'))", kind) for kind in kinds]
 
+    def package_with_short_minutes(self):
+        """Its five minutes last 4 s."""
+        package = shutil.copytree(PACKAGE, self.folder() / "package")
+        source = package / "lib/reader-source.js"
+        self.assertIn("LONGEST_BLOCK = 300000;", source.read_text())
+        source.write_text(source.read_text().replace("LONGEST_BLOCK = 300000;", "LONGEST_BLOCK = 4000;"))
+        return package
+
     def assert_succeed(self, programs):
         for program in programs:
             self.assertEqual((program.wait(), program.output()), (0, "begins\nmay act: true\nsuccess\n"))
@@ -100,7 +109,9 @@ class Blocks(_Programs):
         rival, = self.rivals(b, ["service"])
         holds(lambda: "may act" not in service.output(), "it works", SESSION_TIMEOUT + 2 * LEASE)
         (self.place / "enough").touch()
-        self.assert_succeed([*holders, service])
+        self.assert_succeed(holders)
+        self.assertEqual(service.wait(), 0)
+        self.assertRegex(service.output(), r"^begins\n.*`await setImmediate\(\)`.*\nmay act: true\nsuccess\n$")
         rival.until_says("takes over")
         (self.place / "enough").unlink()
         service, = self.begin(a, code % 1, ["service"])
@@ -149,16 +160,92 @@ class Limits(_Programs):
         self.assertEqual(service.output(), "begins\nmay act: false\n")
 
     def test_a_service_that_blocks_for_ever_fails_over_with_its_inner_lock(self):
-        package = shutil.copytree(PACKAGE, self.folder() / "package")
-        source = package / "lib/reader-source.js"
-        self.assertIn("LONGEST_BLOCK = 300000;", source.read_text())
-        source.write_text(source.read_text().replace("LONGEST_BLOCK = 300000;", "LONGEST_BLOCK = 4000;"))
+        package = self.package_with_short_minutes()
         a, b, _ = self.hosts()
         code = "call(() => lock('inner', () => { say('begins'); block(); }))"
         holder, = self.begin(a, code, ["service"], package=package)
         self.begin(b, code, ["service"])
         order(holder, "go on")
         holder.until_says("the event loop was blocked for five minutes")
+
+    def test_a_service_that_asks_but_never_lets_the_loop_turn_fails_over_between_two_steps(self):
+        package = self.package_with_short_minutes()
+        a, b, _ = self.hosts()
+        code = """call(({ mayAct }) => {
+          say('begins');
+          while (mayAct()) {
+            fs.writeFileSync('step', '');
+            nap(3800); // The limit comes early in the second step, which outlasts the lease.
+            fs.rmSync('step');
+          }
+          block();
+        })"""
+        for kind in "service", "shard":
+            holder, = self.begin(a, code, [kind], package=package)
+            rival = self.start(b, "call(() => say('beside a step:', fs.existsSync('step')))", kind)
+            rival.until_says("beside a step:")
+            self.assertIn("beside a step: false", rival.output())
+            self.assertIn("the event loop was blocked for five minutes", holder.output())
+
+    def test_a_service_that_ignores_the_answer_fails_over(self):
+        a, b, _ = self.hosts()
+        code = "call(({ mayAct }) => { say('begins'); for (;; nap(50)) mayAct(); })"
+        self.begin(a, code, ["service"], package=self.package_with_short_minutes())
+        self.begin(b, STEPS, ["service"])
+        until(lambda: "was stuck" in b.cli("history", "--election", "service").text, "the history has the cause")
+
+
+class Turns(_Programs):
+    SHARDS = """const begun = new Set();
+    leadShards('set', 4, async ({ shard, mayAct }) => {
+      say('begins', shard);
+      if (begun.add(shard).size === 4) say('all have begun');
+      while (mayAct()) { %s }
+    })"""
+
+    def begun(self, program):
+        return re.findall(r"begins (\d)", program.output())
+
+    def test_the_manuals_service_with_blocking_steps_obeys_sigterm_and_gets_no_warning(self):
+        a, _, _ = self.hosts()
+        section = (PACKAGE / "README.md").read_text().split("## A blocked event loop")[1]
+        code = re.search(r"```js\n(.*?)```", section, re.S)[1].replace("bellwether-client", str(PACKAGE / "index.js"))
+        service = a.spawn(oldest("node"), "--input-type=module", "-e", code)
+        service.until_says("a blocking piece")
+        holds(lambda: "bellwether:" not in service.output(), "it gets no warning", 7)
+        service.send_signal(signal.SIGTERM)
+        until(lambda: not service.is_running(), "it ends", 3)
+        self.assertEqual(service.wait(), 0)
+
+    def test_shards_that_a_blocked_loop_does_not_begin_go_to_another_host(self):
+        a, b, _ = self.hosts()
+        blocked = self.start(a, self.SHARDS % "nap(200);")
+        blocked.until_says("`await setImmediate()`")
+        until(lambda: a.cli("status", "--election", "set", status=None).status, "status shows shards without an owner")
+        other = self.start(b, self.SHARDS % "await sleep(50);")
+        until(lambda: len(set(self.begun(other)) - set(self.begun(blocked))) == 3, "the other host works on three")
+
+    def test_shards_that_were_given_back_begin_although_each_step_is_long(self):
+        a, _, _ = self.hosts()
+        steps = "if (shard === [...begun][0]) nap(6500); await turn();"
+        program = self.start(a, self.SHARDS % steps)
+        until(lambda: "all have begun" in program.output(), "all shards work", 40)
+        self.assertEqual(sorted(self.begun(program)), list("0123"))
+
+    def test_a_blocked_shard_is_watched_after_another_with_the_same_token_has_ended(self):
+        a, _, _ = self.hosts()
+        code = """const tokens = [];
+        leadShards('set', 2, async ({ token, mayAct }) => {
+          const place = tokens.push(token);
+          while (mayAct() && (place > 2 || tokens.length < 2)) await sleep(20);
+          if (place > 1) return;
+          await sleep(300);
+          say('same token:', tokens[0] === tokens[1]);
+          block();
+        }, { stuckAfter: 1500, exitWhenStuck: true })"""
+        program = self.start(a, code)
+        program.until_says("same token: true")
+        self.assertEqual(program.wait(), -signal.SIGKILL)
 
 
 class Stalls(_Programs):

@@ -124,6 +124,7 @@ class Share {
 
   begin(seat, grant) {
     if (seat.grant !== grant || seat.term || timeLeftOf(seat.line) === 0) return;
+    if (!this.session.stream.takeGrant(grant.offer)) return;
     this.run(seat, new Lease({ ...seat.line, token: grant.token, nominal: grant.nominal }, this.session));
   }
 

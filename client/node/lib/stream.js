@@ -7,25 +7,31 @@ const { causeError } = require('./cause');
 const { ask, noDaemon } = require('./http');
 const { readInThread } = require('./reader');
 
-// The shared cells of a stream and of a work, as in reader-source.js.
+// The shared cells of a stream or of a shard's grant, and of a work, as in reader-source.js.
 const [POSTED, STATE] = [0, 1];
 const [OFFERED, TAKEN, DECLINED] = [0, 1, 2];
 const [SIGNS, HAS_STRUCK] = [0, 1];
 
 const SLOW_THREAD = 1000; // Milliseconds that the other thread may need to answer.
+const STARVED_LOOP = 'the work takes step after step without a turn of the event loop. So no handler of SIGTERM runs ' +
+  'and no other shard works, and without stuckAfter the lead ends after five minutes. Between the steps, write ' +
+  '`await setImmediate()`, from node:timers/promises';
+
+let hasWarned = false;
 
 const sharedCells = () => new Int32Array(new SharedArrayBuffer(8));
 
 class Stream {
-  constructor(address, { path, query, headers, body, kind }) {
+  constructor(address, { path, query, headers, body, kind, complain }) {
     this.wish = { address, path, query: String(query), headers, body, kind };
+    this.complain = complain;
     this.closing = new AbortController();
     this.cells = sharedCells();
     this.received = 0; // Messages of the other thread.
     this.lines = [];
     this.failure = undefined; // Why no more lines come.
     this.onArrival = () => {};
-    this.onStuck = new Map(); // By token.
+    this.onStuck = new Map(); // By the key of the work.
     const { port1, port2 } = new MessageChannel();
     this.port = port1.on('message', (message) => this.receive(message));
     try {
@@ -71,12 +77,16 @@ class Stream {
     this.onArrival();
   }
 
-  receive({ status, lines = [], readAt, cause, stuck, why, waitedUntil }) {
+  receive({ status, lines = [], offers, readAt, cause, stuck, why, waitedUntil, starvesLoop }) {
     this.received = (this.received + 1) | 0; // It wraps around like its cell.
-    if (!this.failure) this.lines.push(...lines.map((text) => ({ text, status, readAt })));
+    if (!this.failure) this.lines.push(...lines.map((text, i) => ({ text, status, readAt, offer: offers[i] })));
     if (cause) this.fail(cause.isOwn ? causeError('', cause.message) : noDaemon(cause));
     if (stuck) this.onStuck.get(stuck)?.(why);
     if (waitedUntil !== undefined) this.waitedUntil = waitedUntil;
+    if (starvesLoop && !hasWarned) {
+      hasWarned = true;
+      this.complain(STARVED_LOOP);
+    }
     this.onArrival();
   }
 
@@ -115,9 +125,10 @@ class Stream {
     return true;
   }
 
-  // Returns false if the other thread has given the grant back, because the event loop was blocked.
-  takeGrant() {
-    return Atomics.compareExchange(this.cells, STATE, OFFERED, TAKEN) !== DECLINED;
+  // Returns false if the other thread has given the grant back, because the event loop was blocked. The grant of a
+  // shard comes with an `offer` of its own.
+  takeGrant(offer = this.cells) {
+    return Atomics.compareExchange(offer, STATE, OFFERED, TAKEN) !== DECLINED;
   }
 
   get hasDeclined() {
@@ -126,15 +137,15 @@ class Stream {
 
   // Lets the other thread give up this work if it is stuck while the event loop is blocked.
   watch(work, onStuck) {
-    const { token } = work;
+    const key = `${work.suffix}/${work.token}`;
     const cells = sharedCells();
-    this.port?.postMessage({ begins: { ...work, cells } });
-    this.onStuck.set(token, onStuck);
+    this.port?.postMessage({ begins: { ...work, key, cells } });
+    this.onStuck.set(key, onStuck);
     return {
       noteSign: () => Atomics.add(cells, SIGNS, 1),
       hasStruck: () => Boolean(Atomics.load(cells, HAS_STRUCK)),
-      beginGrace: () => this.port?.postMessage({ stops: token }),
-      end: () => this.onStuck.delete(token) && this.port?.postMessage({ ends: token }),
+      beginGrace: () => this.port?.postMessage({ stops: key }),
+      end: () => this.onStuck.delete(key) && this.port?.postMessage({ ends: key }),
     };
   }
 }
