@@ -10,7 +10,7 @@ import harness
 from integration.clients.shortage import without_descriptors
 from integration.waiting.ways import PACKAGES
 
-from .hosts import KINDS
+from .hosts import BEYOND_LEASE, KINDS
 
 HELD = "another call holds the lock"
 ERRORS = 6  # So many errors under `lead` are a finding.
@@ -360,15 +360,11 @@ def stuck(scene):
 
 def stalls(scene):
     """The stall outlasts `session_timeout`, and yet the holder keeps its lock."""
-    def is_named():
-        return any(each["code"] == "holder_silent" and scene.cell.name in str(each)
-                   for each in scene.host.http("/mesh").json["findings"])
-
     holder = scene.hold()
     waiter = scene.queue()
     holder.process.send_signal(signal.SIGSTOP)
-    harness.until(is_named, "the host names the silent holder", pause=0.5)
-    harness.holds(lambda: not waiter.has("begins"), "the other host waits", scene.hosts.lease + 1, 0.25)
+    harness.holds(lambda: not waiter.has("begins"), "the other host waits", 2 * scene.hosts.lease + BEYOND_LEASE + 2, 1)
+    scene.host.until_finding("holder_silent")  # It names only one of the silent holders of a host.
     holder.process.send_signal(signal.SIGCONT)
     goes_on(holder)
     finishes(holder)
