@@ -54,11 +54,13 @@ bool Election::is_drained() const {
 bool Election::leaves_voters() const { return host_.is_to_go && !may_be_inner_lock(host_, sessions_); }
 
 // A lock counts only at a stop, and only if it is older than the signal. Otherwise calls whose locks overlap could keep
-// each other on this host for ever.
+// each other on this host for ever. A job whose time at a stop is over does not count: it may notice the stop only by a
+// lock that it does not get.
 bool Election::may_need_lock() const {
     if (!sessions_.has_living_holder()) return false;
     if (sessions_.holds_lock()) return host_.leaving && sessions_.holder()->granted_at < host_.stop.began_at;
-    return runs_scheduled_job() || sessions_.holder()->stop_by != never || !leads_without_handover();
+    if (runs_scheduled_job()) return !host_.leaving || host_.awaits_jobs();
+    return sessions_.holder()->stop_by != never || !leads_without_handover();
 }
 
 // A lock that was granted during the stop may be a part of a last step, so it goes on for as long as such a step does.

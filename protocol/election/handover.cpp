@@ -151,6 +151,7 @@ void Election::hand_over_to_leave(Leader& leader) {
     } else {
         // No node can take over. The daemon shuts down all the same, once its last deadline has passed (11.15).
         leader.handover = HandOver{.reason = host_.leaves_for, .phase = HandOver::Phase::expiring};
+        drive_handover(leader);  // This start leaves no action, so no further round would follow.
     }
 }
 

@@ -144,13 +144,14 @@ TEST_P(AStop, GrantsAnInnerLockToTheLastStepOfAService) {
     EXPECT_TRUE(was_revoked(last));
 }
 
-TEST_P(AStop, GrantsAnInnerLockToTheLastStepOfAJob) {
+TEST_P(AStop, GrantsAnInnerLockToAJobOnlyWhileThatMayGoOn) {
     begin({.election = "backups", .stops_after = std::nullopt, .call = Call{.takes = 1min}, .is_of_package = true});
     stop(4s);
-    mesh.elapse(6s);
+    mesh.elapse(1s);
     const SessionId inner = begin(lock);
-    mesh.elapse(3s);
-    EXPECT_FALSE(was_revoked(inner));
+    mesh.elapse(4s);
+    EXPECT_TRUE(was_revoked(inner));
+    mesh.elapse_without(acts(mesh.campaign(host, lock)), 3s);
 }
 
 TEST_P(AStop, GrantsAnInnerLockToALockThatIsOlderThanTheSignal) {
