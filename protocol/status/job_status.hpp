@@ -31,7 +31,6 @@ struct JobStatus {
     bool is_uncertain{};  // This node does not know what a majority knows.
     bool is_out_of_memory{};  // The kernel has killed its last run.
     bool was_stuck{};  // Its last run gave no sign of life for too long.
-    bool has_returned{};  // Its last run is interrupted, because it returned without an error while its daemon stopped.
     // For `run --slot`: the slot of the last run, the missed one, and the one that an overdue job lacks. Each is "" if
     // such a call would be refused.
     std::string make_up_run{};
@@ -48,6 +47,7 @@ struct JobStatus {
     std::string again_overdue{};
     std::string failed_result{};  // Of the run of `failed_slot_text`, as `result`.
     std::uint64_t unfinished_in_a_row{};  // Those of `failures_in_a_row` that were interrupted, or have no known end.
+    bool has_returned{};  // Its last run is interrupted, because it returned without an error while its daemon stopped.
 
     [[nodiscard]] bool is_overdue() const { return overdue_after_s != 0 && without_success_s > overdue_after_s; }
 };
