@@ -1,6 +1,7 @@
 // Checks that span several values of the configuration, each of them valid by itself.
 #pragma once
 
+#include <chrono>
 #include <optional>
 
 #include "node/config/config.hpp"
@@ -8,6 +9,9 @@
 #include "node/config/draft.hpp"
 
 namespace bellwether::node {
+
+// That of `init --network cloud`, and the default if a voter is beyond loopback.
+inline constexpr std::chrono::milliseconds cloud_lease{1100};
 
 // Reports each broken rule at the value that breaks it, never at a default. Also sets the defaults that depend on other
 // values.

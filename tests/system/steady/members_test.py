@@ -35,13 +35,11 @@ class Files(harness.SteadyCase):
     def ids(self):
         return {node["name"]: node["id"] for node in self.read()["node"]}
 
-    def test_first_boot_is_written_and_recommended_unless_all_hosts_are_loopback(self):
+    def test_first_boot_is_written_unless_all_hosts_are_loopback(self):
         self.assertNotIn("first_boot", self.init("localhost,localhost,localhost") + self.check())
-        text = self.init()
+        self.init()
         self.assertEqual(self.read()["first_boot"], "all")
         self.assertNotIn("warning", self.check())
-        self.file.write_text(text.replace('first_boot = "all"', ""))
-        self.assertIn('write first_boot = "all"', self.check())
 
     def test_check_refuses_http_on_a_port_that_bind_takes(self):
         self.file.write_text(self.init() + '[http]\nlisten = "127.0.0.1:7102"\n')

@@ -103,6 +103,8 @@ ordered_json to_json(const node::Config& config, const Secrets& secrets) {
                         {"secrets", secrets.good},
                         {"user", secrets.user ? ordered_json(*secrets.user) : ordered_json(nullptr)},
                         {"warnings", to_json(config.warnings)}};
+    if (!config.is_for_workers)
+        object["lease_ms"] = std::chrono::ceil<std::chrono::milliseconds>(config.params.lease).count();
     if (config.workers) object["max_workers"] = config.workers->max;
     if (config.is_for_workers) object["for_workers"] = true;
     return object;

@@ -19,6 +19,36 @@ namespace {
 using namespace mesh_file;
 using namespace std::chrono_literals;
 
+Config with_a_voter_at(const std::string& host, const std::string& settings = "") {
+    return parsed("cluster = 'demo'\nsecurity.allow_plaintext = true\n" + settings +
+                  "[[node]]\nname = 'a'\nid = 1\nheartbeat = 'tcp://127.0.0.1:7101'\nvote = 'tcp://127.0.0.1:7102'\n"
+                  "[[node]]\nname = 'b'\nid = 2\nheartbeat = 'tcp://" +
+                  host + ":7103'\nvote = 'tcp://" + host + ":7104'\n");
+}
+
+TEST(Defaults, WithAVoterBeyondLoopbackAreThoseForRealHosts) {
+    for (const char* host : {"10.0.0.2", "db.example", "[2001:db8::2]"}) {
+        const Config config = with_a_voter_at(host);
+        EXPECT_EQ(config.first_boot, protocol::FirstBoot::all) << host;
+        EXPECT_EQ(config.params.lease, 1100ms) << host;
+        EXPECT_EQ(config.params.heartbeat, 50ms) << host;
+    }
+}
+
+TEST(Defaults, OnLoopbackAreThoseForATrial) {
+    for (const char* host : {"127.0.0.2", "localhost", "[::1]"}) {
+        const Config config = with_a_voter_at(host);
+        EXPECT_EQ(config.first_boot, protocol::FirstBoot::majority) << host;
+        EXPECT_EQ(config.params.lease, 300ms) << host;
+    }
+}
+
+TEST(Defaults, ForRealHostsGiveWayToTheFile) {
+    const Config config = with_a_voter_at("10.0.0.2", "first_boot = 'majority'\ntiming.lease = '300ms'\n");
+    EXPECT_EQ(config.first_boot, protocol::FirstBoot::majority);
+    EXPECT_EQ(config.params.lease, 300ms);
+}
+
 TEST(ConfigErrors, AreAllToldAtOnceEachWithItsPlace) {
     EXPECT_EQ(errors_in(R"(cluster = "no blanks"
 [timing]

@@ -85,40 +85,23 @@ TEST(ShippedConfigs, OfTheReferenceGiveEachKeyItsDefault) {
 // A key that is left out of the file could not differ from its default; so each must be there, be it as a comment.
 TEST(ShippedConfigs, OfTheReferenceNameEveryKey) {
     const std::string reference = content_of(configs / "reference.toml");
-    for (const std::string key : {"cluster",
-                                  "established",
-                                  "heartbeat",
-                                  "lease",
-                                  "clock_drift_ppm",
-                                  "candidate",
-                                  "preempt",
-                                  "preempt_delay",
-                                  "mode",
-                                  "secret_key_dir",
-                                  "allow_plaintext",
-                                  "group",
-                                  "watch",
-                                  "tcp",
-                                  "session_timeout",
-                                  "name",
-                                  "id",
-                                  "role",
-                                  "priority",
-                                  "vote"}) {
+    for (const std::string key : {"cluster", "established", "heartbeat", "clock_drift_ppm", "candidate", "preempt",
+                                  "preempt_delay", "mode", "secret_key_dir", "allow_plaintext", "group", "watch", "tcp",
+                                  "session_timeout", "name", "id", "role", "priority", "vote"}) {
         EXPECT_NE(reference.find("\n" + key + " = "), std::string::npos) << key;
     }
-    for (const std::string key : {"campaign_timeout", "handover_timeout", "bind", "public_key", "metadata", "command",
-                                  "file", "interval", "timeout", "rise", "fall"}) {
+    for (const std::string key : {"first_boot", "lease", "campaign_timeout", "handover_timeout", "bind", "public_key",
+                                  "metadata", "command", "file", "interval", "timeout", "rise", "fall"}) {
         EXPECT_NE(reference.find("\n# " + key + " = "), std::string::npos) << key;
     }
 }
 
 TEST(ShippedConfigs, OfTheReferenceAreRightInTheirCommentsAsWell) {
     std::string text = content_of(configs / "reference.toml");
-    for (const std::string line :
-         {"bind = ", "public_key = \"rq", "workers = ", "metadata = ", "[elections.scheduler]",
-          "candidate = \"session\"", "overdue_after = ", "preempt = false", "priority = {", "[health]",
-          "command = ", "file = ", "interval = ", "timeout = ", "rise = ", "fall = "}) {
+    for (const std::string line : {"first_boot = ", "lease = ", "bind = ", "public_key = \"rq",
+                                   "workers = ", "metadata = ", "[elections.scheduler]", "candidate = \"session\"",
+                                   "overdue_after = ", "preempt = false", "priority = {", "[health]",
+                                   "command = ", "file = ", "interval = ", "timeout = ", "rise = ", "fall = "}) {
         const std::string comment = "\n# " + line;
         const std::string setting = "\n" + line;
         text = replaced(text, comment, setting);

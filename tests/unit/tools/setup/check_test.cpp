@@ -153,7 +153,8 @@ TEST_F(Check, ForProgramsIsOneObjectOnOneLine) {
               R"({"name":"bravo","id":2,"role":"voter","priority":20,"heartbeat":"tcp://127.0.0.1:7203",)"
               R"("vote":"tcp://127.0.0.1:7204"},)"
               R"({"name":"charlie","id":3,"role":"voter","priority":10,"heartbeat":"tcp://127.0.0.1:7205",)"
-              R"("vote":"tcp://127.0.0.1:7206"}],"security":"off","secrets":[],"user":null,"warnings":[]})"
+              R"("vote":"tcp://127.0.0.1:7206"}],"security":"off","secrets":[],"user":null,"warnings":[],)"
+              R"("lease_ms":300})"
               "\n");
 }
 

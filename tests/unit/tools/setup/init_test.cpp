@@ -107,12 +107,12 @@ TEST(Init, WritesTheLeaseOfTheNetwork) {
     const auto lease_ms = [](const std::string& arguments) {
         return config_of(init(arguments)).params.lease / std::chrono::milliseconds{1};
     };
-    EXPECT_EQ(lease_ms("--hosts a,b,c"), 1000);
+    EXPECT_EQ(lease_ms("--hosts a,b,c"), 1100);
     EXPECT_EQ(lease_ms("--hosts a,b,c --network lan"), 300);
     EXPECT_EQ(lease_ms("--hosts a,b,c --network wan"), 3000);
     EXPECT_EQ(lease_ms("--hosts a,b,c --network patient"), 18000);
     EXPECT_EQ(lease_ms("--hosts localhost,localhost,localhost"), 300);
-    EXPECT_EQ(lease_ms("--hosts localhost,localhost,localhost --network cloud"), 1000);
+    EXPECT_EQ(lease_ms("--hosts localhost,localhost,localhost --network cloud"), 1100);
 }
 
 TEST(Init, WarnsOfTwoHosts) {
