@@ -62,6 +62,7 @@ ci_packages=(
     libpopt0                                                   # For the unpacked logrotate.
     python3-psycopg                                            # For the relay between two databases.
     gunicorn python3-flask python3-starlette uvicorn           # Run the Python service under a server.
+    python3-apscheduler                                        # Calls a scheduled job from inside a program.
     python3-gevent                                             # Blocks a whole process of Python.
     esbuild                                                    # Bundles a program of Node.js.
     nftables                                                   # Drops packets.

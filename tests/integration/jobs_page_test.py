@@ -9,7 +9,7 @@ import time
 from pathlib import Path
 
 import harness
-from harness import BIN, ROOT, manual, run, until
+from harness import BIN, ROOT, manual, run, scheduled, until
 from integration.cron import Cron, calls
 from integration.postgres import Postgres
 
@@ -117,7 +117,7 @@ class Crontab(harness.TestCase):
 
     def test_each_other_line_runs_on_one_host(self):
         lines, mesh = cron_lines(), self.mesh("a b c", lease=3)
-        del lines["backups"], lines["vacuum"], lines["reindex"]
+        del lines["backups"], lines["vacuum"], lines["reindex"], lines["upload"]
         results = self.call_on_all(mesh, lines.values(), report=self.NOTE, invoices=self.NOTE, ledger=self.NOTE,
                                    pg_dump=f"{self.NOTE}; echo the dump", **{"import": f"{self.NOTE}; {self.HANG}"})
         results = dict(zip(lines, results))
@@ -127,6 +127,17 @@ class Crontab(harness.TestCase):
         self.assertEqual({result for of_line in results.values() for result in of_line}, {(0, "")})
         self.assertEqual(self.ran(), ["import", "invoices", "ledger", "pg_dump shop", "report"])
         self.assertEqual((self.srv / "shop.sql").read_text(), "the dump\n")
+
+    def test_the_retries_are_one_run_on_one_host_with_the_result_of_the_last_try(self):
+        tries = ["upload", "sleep 60", "upload", "sleep 600", "upload"]
+        for failures, status, result in (0, 0, "succeeded"), (1, 0, "succeeded"), (2, 0, "succeeded"), (3, 7, "failed"):
+            with self.subTest(failures=failures):
+                mesh = self.mesh("a b c")
+                upload = f'{self.NOTE}; test "$(grep -c upload /srv/ran)" -gt {failures} || exit 7'
+                results, = self.call_on_all(mesh, [cron_lines()["upload"]], upload=upload, sleep=self.NOTE)
+                self.assertEqual([each for each, _ in results], [0, 0, status])
+                self.assertEqual((self.srv / "ran").read_text().splitlines(), tries[:2 * failures + 1])
+                scheduled.job_of(mesh["a"], result)
 
     def contend_for_lock(self, a, b):
         """The job on `b` holds the lock until /srv/end exists, and the job on `a` waits for the lock."""

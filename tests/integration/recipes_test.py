@@ -3,6 +3,7 @@
 import os
 import shutil
 import signal
+import subprocess
 import tempfile
 import time
 from contextlib import contextmanager, nullcontext
@@ -25,9 +26,10 @@ class _Recipe(faults.Recipe, harness.TestCase):
     def blocks(self, language):
         return manual.blocks("docs/recipes.md", language, self.SECTION)
 
-    def boot(self, nodes="a b c", lease=2):
+    def boot(self, nodes="a b c", lease=2, **options):
         """Without preemption, the work stays where a fault has put it."""
-        self.hosts = self.mesh(nodes, "[election]\npreempt = false\n" + self.blocks("toml")[0], lease=lease, lan=True)
+        self.hosts = self.mesh(nodes, "[election]\npreempt = false\n" + self.blocks("toml")[0], lease=lease, lan=True,
+                               **options)
         self.runs = {}
         return self.hosts
 
@@ -42,10 +44,12 @@ class _Recipe(faults.Recipe, harness.TestCase):
 class _WithDatabase(_Recipe):
     """The server is on the network of the mesh, so a partition cuts a host off from it."""
 
+    WORKERS = 0
+
     def setUp(self):
         if harness.run("/usr/bin/python3", "-c", "import psycopg", status=None).status != 0:
             self.skipTest("python3-psycopg is not installed")
-        self.db = self.boot()["db"]
+        self.db = self.boot(workers=self.WORKERS)["db"]
         self.server = Postgres(self.db)
         self.addCleanup(self.server.close)
 
@@ -184,6 +188,79 @@ class Routing(_Recipe):
         for node in self.hosts:
             self.start_on(node)
         self.go_through_faults(self.hosts)
+
+
+class RoutingWithZeroMQ(_WithDatabase):
+    """The client runs on a worker, which no fault hits."""
+
+    SECTION = "Routing messages with ZeroMQ"
+    WORKERS = 1
+    # While another session has the advisory lock, a commit hangs in the server.
+    HOLD_COMMITS = """
+        CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS
+            'BEGIN PERFORM pg_advisory_xact_lock_shared(1); RETURN NULL; END';
+        CREATE CONSTRAINT TRIGGER hold AFTER INSERT ON intake INITIALLY DEFERRED
+            FOR EACH ROW EXECUTE FUNCTION hold();"""
+
+    def setUp(self):
+        super().setUp()
+        self.server.sql("CREATE ROLE intake LOGIN; CREATE DATABASE shop")
+        self.server.sql(manual.blocks("docs/fencing.md", "sql")[0] + self.blocks("sql")[0] + self.HOLD_COMMITS
+                        + "GRANT ALL ON ALL TABLES IN SCHEMA public TO intake", "shop")
+        self.programs, self.sent = plain(self.folder()), []
+        for name, code in zip(("intake.py", "send.py"), self.blocks("python"), strict=True):
+            (self.programs / name).write_text(code)
+
+    def start_on(self, node):
+        self.spawn_line(node, {"python3": PYTHON, "/usr/local/bin": self.programs, "$(hostname)": node.address,
+                               "db1": self.db.address})
+
+    def start_client(self):
+        worker = self.hosts.worker("w")
+        worker.start()
+        line = self.blocks("sh")[1].replace("python3 ", f"{PYTHON} {self.programs}/").replace("<orders.txt", "")
+        line = line.replace("/run/bellwether/demo/a", str(worker.run_dir))
+        self.client = worker.spawn("sh", "-c", f"exec {line}", stdin=subprocess.PIPE)
+
+    def send(self):
+        """Two equal orders in a row are still two orders."""
+        orders = [f"order {(len(self.sent) + number) // 2}" for number in range(50)]
+        self.sent += orders
+        print(*orders, sep="\n", file=self.client.stdin, flush=True)
+
+    def stored(self):
+        return self.server.sql("SELECT convert_from(body, 'UTF8') FROM intake ORDER BY position", "shop").splitlines()
+
+    def acknowledged(self):
+        return [line.removeprefix("stored ") for line in self.client.output().splitlines()]
+
+    def until_served(self, without=None):
+        self.send()
+        until(lambda: len(self.acknowledged()) >= len(self.sent), "all orders are acknowledged")
+        self.assertEqual(self.acknowledged(), self.sent)
+        self.assertEqual(self.stored(), self.sent)
+        return until(lambda: [node for node in self.hosts.running() if node != without and node.leads("intake")],
+                     "a host leads")[0]
+
+    @contextmanager
+    def at_worst_moment(self, fault):
+        """The leader has sent a commit, and will not live to acknowledge it."""
+        gate = self.server.session("SELECT pg_advisory_lock(1);", "shop")
+        gate.until_says("1 row")
+        before = self.sent.copy()
+        self.send()
+        until(lambda: self.server.sql("SELECT pid FROM pg_locks WHERE NOT granted"), "the commit is held")
+        yield
+        self.assertEqual(self.acknowledged(), before)
+        gate.communicate()
+
+    def test_each_acknowledged_order_is_stored_once_and_in_order(self):
+        self.start_client()  # It waits for the first leader.
+        for node in self.hosts:
+            self.start_on(node)
+        self.go_through_faults(self.hosts)
+        self.client.communicate()
+        self.assertEqual(self.client.wait(), 0)
 
 
 class ReplicatingData(_WithDatabase):
