@@ -23,7 +23,7 @@ def reload_as_told(node, commands):
 
 
 def renamed(mesh):
-    return mesh.file().replace('"demo"', '"billing"')
+    return mesh.file().replace('"demo"', '"shop"')
 
 
 class NewNames(harness.TestCase):
@@ -38,15 +38,15 @@ class NewNames(harness.TestCase):
     def test_the_cluster_is_renamed(stage, a, b, c):
         stage.mesh.reload(renamed(stage.mesh))
         said = reload_as_told(a, (yield))
-        stage.stakes.give_up("record", said)
-        steps = commands_in(section_named_in(said))
+        move = quoted(commands_in(section_named_in(said)), "mv ")
         stage.stakes.wait_with(a, "bellwether pause long")
         stage.mesh.stop()
+        a.run(*move.replace("/var/lib/bellwether", str(a.state_dir.parents[1])).split())
         for node in stage.mesh:
-            node.run_dir = node.run_dir.parents[1] / "billing" / node.name
-        stage.mesh.start("", quoted(steps, "--tokens-above"), stage.stakes.token)
+            node.run_dir = node.run_dir.parents[1] / "shop" / node.name
+            node.state_dir = node.state_dir.parents[1] / "shop" / node.name
+        stage.mesh.start()
         stage.mesh.settle()
-        a.cli(*quoted(steps, "pause").split(), "imports")
 
 
 class MissingVoters(harness.TestCase):

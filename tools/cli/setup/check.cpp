@@ -25,6 +25,7 @@
 #include "node/config/config.hpp"
 #include "node/config/host_names.hpp"
 #include "node/config/known_ids.hpp"
+#include "node/config/other_cluster.hpp"
 #include "node/config/secret.hpp"
 #include "node/config/setup.hpp"
 #include "node/os/read_error.hpp"
@@ -300,6 +301,8 @@ node::ConfigErrors dangers_here(const node::Config& config, const CheckOptions& 
     for (const node::NodeConfig& each : config.nodes) {
         const auto known = readable_ids(std::filesystem::path{options.state_dir} / config.cluster / each.name);
         if (const auto objection = known.objection(config, each)) return {{0, 0, *objection}};
+        if (const auto objection = node::objection_to_new_cluster(options.state_dir, config, each))
+            return {{0, 0, *objection}};
     }
     node::ConfigErrors errors;
     for (const std::string& danger : mesh ? node::dangers_of(config, *mesh) : std::vector<std::string>{}) {

@@ -44,7 +44,7 @@ TEST(TheAdviceToRestart, IsForTheDaemonsThatNeedIt) {
     EXPECT_EQ(advice_after("id = 3", "id = 3\nhttp = \"127.0.0.1:7180\""), protocol::drain_and_restart("charlie"));
     EXPECT_EQ(advice_after("cluster = \"demo\"", "cluster = \"demo\"\ntiming = { lease = \"400ms\" }"),
               protocol::drain_and_restart_in_turn() + ", in this order: bravo, charlie, alpha");
-    EXPECT_THAT(advice_after("demo", "other"), ::testing::ContainsRegex("restore it.*tokens.*pauses stay behind"));
+    EXPECT_THAT(advice_after("demo", "other"), ::testing::ContainsRegex("restore it.*refuses to start.*Other names"));
 }
 
 TEST(TheAdviceToRestart, IsNotInTurnIfThatWouldSplitTheMesh) {
