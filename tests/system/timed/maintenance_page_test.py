@@ -121,7 +121,7 @@ class VoterFailsDuringDrain(harness.TestCase):
         self.assertEqual(job.wait(), 0)
         self.assertEqual(shell.wait(), 1, shell.output())
         self.assertNotIn("GOES DOWN", shell.output())
-        self.assertIn("no majority without a", shell.output(), "the drain itself has succeeded, with a warning")
+        self.assertIn("no majority without a", shell.output())
 
         c.start()
         a.cli("undrain")

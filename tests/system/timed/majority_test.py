@@ -87,15 +87,27 @@ class Warnings(harness.TestCase):
         until(lambda: b.cli("forecast", status=None).status == 1, "b misses c")
         for script in scripts:
             self.assertNotIn("REBOOTED", b.run("sh", "-c", script, status=1).text)
-        said = b.cli("drain", "--keep", "--json")
-        self.assertRegex(said.err, "no majority without b.*bring back c first")
+        said = b.cli("drain", "--keep", "--json", status=1)
+        self.assertRegex(said.err, "is drained, but .* no majority without b.*bring back c first")
+        self.assertTrue(b.status()["draining"])
         self.assertTrue(said.json)
+
+    def test_a_drain_only_warns_in_a_mesh_that_can_never_spare_a_voter(self):
+        _, b = self.mesh("a b")
+        self.assertIn("warning: the mesh has no majority without b", b.cli("drain").err)
+
+    def test_a_loop_of_drains_and_restarts_needs_no_wait(self):
+        _, b, c = self.mesh("a b c")
+        for host in c, b, c:
+            self.assertEqual(host.cli("drain").err, "")
+            host.restart()
 
     def test_a_drain_counts_a_voter_that_has_just_started(self):
         a, b, c = self.mesh("a b c")
         c.stop()
         b.restart()
-        self.assertRegex(b.cli("drain").err, "no majority without b.*bring back c first.*Maintenance of a host")
+        said = b.cli("drain", status=1).err
+        self.assertRegex(said, "no majority without b.*bring back c first.*Maintenance of a host")
         self.assertFalse(b.status()["votes"])
         a.stop()
         b.restart()
