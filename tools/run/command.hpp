@@ -4,8 +4,6 @@
 
 #include <sys/types.h>
 
-#include <algorithm>
-#include <chrono>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -15,27 +13,11 @@
 #include "protocol/base/time.hpp"
 #include "protocol/messages/session_messages.hpp"
 #include "tools/run/guardian.hpp"
+#include "tools/run/lease_end.hpp"
 #include "tools/run/plan.hpp"
 #include "tools/run/surroundings.hpp"
 
 namespace bellwether::run {
-
-struct LeaseEnd {
-    protocol::Time valid_until{protocol::never};
-    protocol::Duration longest{};  // Of the leases that were granted so far.
-    protocol::Duration time_for_the_others{};  // See Plan.
-
-    // Killed processes need a moment to end. The daemon also kills the command this long before the end of the lease.
-    [[nodiscard]] protocol::Duration margin() const {
-        return std::max<protocol::Duration>(std::chrono::milliseconds{10}, longest / 10);
-    }
-    // The guardian kills everything then, a little before the daemon, so that `run` can report the end.
-    [[nodiscard]] protocol::Time kill_at() const {
-        return valid_until - margin() - std::chrono::milliseconds{5} - std::min(time_for_the_others, margin());
-    }
-    // `run` does it then, if the guardian has not.
-    [[nodiscard]] protocol::Time abolish_at() const { return valid_until - margin() / 2; }
-};
 
 class Command {
 public:
