@@ -5,6 +5,7 @@ import time
 import tomllib
 
 import harness
+from chaos import durations
 from harness.waiting import polling
 
 
@@ -32,7 +33,7 @@ class SharedMesh:
         file = harness.run("bellwether", "init", "--hosts", "a", "--network", cells[0].timing).out
         mesh.timing = tomllib.loads(file)["timing"]
         mesh.give(mesh.file())
-        self.lease = float(mesh.timing["lease"].removesuffix("s"))
+        self.lease = durations.seconds(mesh.timing["lease"])
         self._mesh = mesh
         self._workers = [mesh.worker(name) for name in ("w1", "w2") if has_workers]
         self.hosts = self._workers or list(mesh)[:2]

@@ -4,6 +4,7 @@ import os
 import tomllib
 
 import harness
+from chaos import durations
 
 KINDS = ("voter", "worker")
 LEASE = 10  # Seconds. A stall of the host is shorter, and a lock that is free at once comes in half of that time.
@@ -18,7 +19,7 @@ class Hosts:
         if network := os.environ.get("BELLWETHER_NETWORK"):
             file = harness.run("bellwether", "init", "--hosts", "a", "--network", network).out
             timing = tomllib.loads(file)["timing"]
-        self.lease = float(timing["lease"].removesuffix("s")) if timing else LEASE
+        self.lease = durations.seconds(timing["lease"]) if timing else LEASE
         config = f'[local]\nsession_timeout = "{self.lease + BEYOND_LEASE:g}s"'
         mesh = test.mesh("a b c", config, lease=LEASE, workers=4, start=False, synced=False)
         if timing:
