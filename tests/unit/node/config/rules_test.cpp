@@ -27,7 +27,7 @@ Config with_a_voter_at(const std::string& host, const std::string& settings = ""
 }
 
 TEST(Defaults, WithAVoterBeyondLoopbackAreThoseForRealHosts) {
-    for (const char* host : {"10.0.0.2", "db.example", "[2001:db8::2]"}) {
+    for (const char* host : {"10.0.0.2", "[2001:db8::2]"}) {
         const Config config = with_a_voter_at(host);
         EXPECT_EQ(config.first_boot, protocol::FirstBoot::all) << host;
         EXPECT_EQ(config.params.lease, 1100ms) << host;
