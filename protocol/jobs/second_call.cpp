@@ -120,14 +120,25 @@ bool keeps_habit_that_first_call_broke(TimeOfDay local_first, const SecondCall& 
     return runs_at(call.now + call.slot.utc_offset) >= (is_rare ? 1 : 2) && runs_at(local_first) == 0;
 }
 
+// A host that joins late in the slot has only skipped the job, which ran on time elsewhere.
+bool came_with_the_run(const Record& first, const SecondCall& call) {
+    return std::ranges::any_of(call.records, [&](const Record* run) {
+        return is_regular_run(run) && run->slot.name() == call.slot.name() &&
+               std::chrono::abs(time_of_call(run) - time_of_first_call(&first)) <= clock_tolerance;
+    });
+}
+
 // This is a guess, so it may report a miss, but must never start a run.
 bool is_the_scheduled_call(const SecondCall& call, const Record& first) {
+    if (!came_with_the_run(first, call)) return false;
     const Records runs = last_runs_before(call);
-    const bool catches_up =
-        !runs.empty() && std::ranges::any_of(of_node_in(runs.front()->slot, call), &Record::is_of_call_again);
+    // A host that has called again in the slot before may be catching up on purpose.
+    Records calls_again = runs.empty() ? Records{} : of_node_in(runs.front()->slot, call);
+    std::erase_if(calls_again, std::not_fn(&Record::is_of_call_again));
+    if (std::ranges::any_of(calls_again, &Record::is_skipped_call)) return false;
     const TimeOfDay local_first = time_of_first_call(&first) + first.slot.utc_offset;
-    return !catches_up &&
-           (comes_a_period_after(local_first, call) || keeps_habit_that_first_call_broke(local_first, call, runs));
+    return (calls_again.empty() && comes_a_period_after(local_first, call)) ||
+           keeps_habit_that_first_call_broke(local_first, call, runs);
 }
 
 }  // namespace
@@ -148,7 +159,7 @@ std::optional<Hindrance> SecondCall::objection(const Record* under_way) const {
     return Hindrance{"other_command",
                      "a call at " + time_text(time_of_first_call(first), first->slot.utc_offset) +
                          " has used the slot before the job's usual time: if the usual run is needed, too, repeat "
-                         "the job with `run --again`",
+                         "the job, as `run --again` does",
                      true};
 }
 

@@ -102,6 +102,14 @@ TEST_P(ACallAtTheUsualTime, FailsAfterTwoCallsByHandAndAgainTwoDaysLater) {
     EXPECT_EQ(call_at(4, 23h + 30min), "other_command");
 }
 
+TEST_P(ACallAtTheUsualTime, FailsAfterRunsByHandOnTwoDaysInARow) {
+    run_on({0, 1}, 23h + 30min);
+    for (const int date : {2, 3}) {
+        run_on({date}, date * 3h);
+        EXPECT_EQ(call_at(date, 23h + 30min), "other_command");
+    }
+}
+
 TEST_P(ACallAtTheUsualTime, FailsAfterALateStartAndSoDoesItsRetry) {
     run_on({1}, 10s);
     EXPECT_EQ(call_at(1, 23h + 58min), "other_command");
@@ -158,6 +166,16 @@ TEST_P(CallsThatCatchUp, LookLikeAChangeOfTheClocksOnlyOnTheFirstDay) {
         run_on({date}, 0h);
         EXPECT_EQ(call_at(date, 23h), "done");
     }
+    expect_silence();
+}
+
+TEST_P(CallsThatCatchUp, StaySilentOnAHostThatJoinsAfterTheRun) {
+    for (const int date : {0, 7, 14}) {
+        sleep_until(date, 4h);
+        EXPECT_EQ(mesh.end_of(mesh.call(1, weekly)), "ran");
+    }
+    EXPECT_EQ(call_at(16, 11h, weekly), "done");
+    EXPECT_EQ(call_at(17, 4h, weekly), "done");
     expect_silence();
 }
 
