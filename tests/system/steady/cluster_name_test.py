@@ -1,6 +1,7 @@
 """A new `cluster` in the file does not begin a new mesh by accident."""
 
 import re
+import shutil
 
 import harness
 
@@ -26,6 +27,7 @@ class NewName(harness.TestCase):
         ids.write_text(ids.read_text().replace("cluster demo\n", ""))
 
     def test_the_start_is_refused_and_its_remedy_keeps_the_tokens(self):
+        self.old.with_name("shop").mkdir()  # As a tool that sets up the host may do.
         said = self.a.refused_start(file=self.renamed)
         self.assertIn('a has run in the cluster "demo", but the file says "shop"', said)
         checked = self.a.cli("check", self.a.file, "--state-dir", self.old.parent, status=2)
@@ -47,11 +49,15 @@ class NewName(harness.TestCase):
         self.start_as_shop("--tokens-above", "5000")
         self.assertGreater(self.lock(), 5000)
         self.a.restart(file=self.renamed)
+        self.a.stop()
+        self.old.with_name("shop").rename(self.old.with_name("broken"))
+        self.start_as_shop()  # The state of demo is out of date, and must not come back.
 
     def test_a_state_that_was_set_aside_is_no_other_cluster(self):
         self.old.rename(self.old.with_name("backup"))
         self.a.start()
         self.a.stop()
+        shutil.rmtree(self.old.with_name("backup"))
         self.forget_the_name()
         self.old.rename(self.old.with_name("demo-old"))
         self.a.start()
