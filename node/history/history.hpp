@@ -16,6 +16,7 @@
 #include "node/local_news.hpp"
 #include "node/os/mailbox.hpp"
 #include "node/os/socket_thread.hpp"
+#include "protocol/history/absences.hpp"
 #include "protocol/history/recorder.hpp"
 #include "protocol/step/action.hpp"
 #include "protocol/step/event.hpp"
@@ -73,7 +74,12 @@ public:
 private:
     bool post(SocketThread::Job job);
     void tell_lost();
+    void show_absence(protocol::NodeId node, protocol::Time until, protocol::Duration span);
 
+    RecentChanges& shown_;
+    const protocol::NodeId self_;
+    protocol::Duration silent_after_;
+    protocol::Absences absences_;
     LifeNote life_;
     PauseWitness pauses_;
     protocol::Time next_look_ = protocol::long_ago;

@@ -1,7 +1,9 @@
-// The newest changes of leader that this node knows of, for all threads.
+// The newest changes of leader and absences of hosts that this node knows of, for all threads.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
+#include <cstdint>
 #include <memory>
 #include <mutex>
 #include <utility>
@@ -53,6 +55,26 @@ public:
         events_.swap(next);
     }
 
+    struct Absence {
+        protocol::NodeId node{};
+        std::uint64_t from_ms{};  // Times of day.
+        std::uint64_t until_ms{};
+    };
+    static constexpr std::ptrdiff_t most_absences_of_a_node = 20;
+
+    // Those that have ended, oldest first.
+    [[nodiscard]] std::vector<Absence> absences() const {
+        const std::lock_guard lock{mutex_};
+        return absences_;
+    }
+
+    void add_absence(const Absence& absence) {
+        const std::lock_guard lock{mutex_};
+        if (std::ranges::count(absences_, absence.node, &Absence::node) == most_absences_of_a_node)
+            absences_.erase(std::ranges::find(absences_, absence.node, &Absence::node));
+        absences_.push_back(absence);
+    }
+
 private:
     [[nodiscard]] Shown shown() const {
         const std::lock_guard lock{mutex_};
@@ -63,6 +85,7 @@ private:
     Shown changes_ = std::make_shared<const std::vector<protocol::Change>>();
     Shown losses_ = changes_;
     Events events_ = std::make_shared<const std::vector<protocol::ShardEvent>>();
+    std::vector<Absence> absences_;
 };
 
 }  // namespace bellwether::node

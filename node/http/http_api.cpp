@@ -103,12 +103,12 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     const bool is_of_node = path.empty() && (word.empty() || word == "mesh" || word == "metrics" || word == "ready" ||
                                              word == "live" || word == "workers");
     const bool is_read = is_of_node || word == "elections" || word == "leader" || word == "events" || word == "runs" ||
-                         word == "history" || word == "ready";
+                         word == "history" || word == "timeline" || word == "ready";
     if (!is_read && word != "lead") {
         return error(
             404, "no_path",
-            "there are /elections, /leader, /events, /runs, /history, /lead and /ready, each with /NAME for one "
-            "election, and /, /mesh, /workers, /metrics and /live");
+            "there are /elections, /leader, /events, /runs, /history, /timeline, /lead and /ready, each with /NAME for "
+            "one election, and /, /mesh, /workers, /metrics and /live");
     }
     // HAProxy checks with OPTIONS unless it is told otherwise.
     const bool is_get = request.method == "GET" || request.method == "HEAD" || request.method == "OPTIONS";
@@ -135,6 +135,7 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     if (word == "events") return follow(*election);
     if (word == "runs") return listings_.tell({Listing::runs, *election}, clock_now());
     if (word == "history") return tell_history(request, *election, !path.empty());
+    if (word == "timeline") return listings_.tell({Listing::history}, clock_now(), election);
     return tell_leader(*election, word == "leader");
 }
 

@@ -9,10 +9,9 @@
 #include <variant>
 #include <vector>
 
+#include "node/history/recent_changes.hpp"
 #include "node/http/leader_metadata.hpp"
 #include "node/http/server.hpp"
-#include "protocol/history/change.hpp"
-#include "protocol/history/shard_events.hpp"
 #include "protocol/local/local_codec.hpp"
 #include "protocol/messages/session_messages.hpp"
 #include "protocol/status/status.hpp"
@@ -33,11 +32,13 @@ inline constexpr std::string_view accepted_line = "{}\n";
 // 200 with {"ready":true,"why":""}, or 503 with the reason.
 [[nodiscard]] HttpReply probe_reply(const char* quality, std::string_view why_not);
 
-// The answer of control.sock to `status`, and beside it the forecast, the findings, the newest changes of leader
-// and the metadata of the leaders.
-[[nodiscard]] std::string mesh_line(const protocol::Status& status, const std::vector<protocol::Change>& changes,
-                                    const std::vector<protocol::ShardEvent>& events,
+// The answer of control.sock to `status`, and beside it the forecast, the findings, the verdicts, the newest changes
+// of leader and the metadata of the leaders.
+[[nodiscard]] std::string mesh_line(const protocol::Status& status, const RecentChanges& recent,
                                     const std::vector<LeaderMetadata::Shared>& metadata);
+
+// The part of an answer to `history` that concerns one election or set, as the web page draws it.
+[[nodiscard]] std::string timeline_line(const protocol::Frame& history, const protocol::ElectionName& work);
 
 // The line of a stream for what the node tells a session; nothing if the process need not know it. Each time stands
 // there twice: for CLOCK_BOOTTIME and for CLOCK_MONOTONIC, which is the only one that some languages can read.

@@ -53,8 +53,8 @@ HttpReply Overview::reply(Form form, Seen& seen, const std::optional<protocol::E
 }
 
 std::string Overview::write(Form form, const Seen& seen) const {
+    if (form == Form::json) return mesh_line(seen.status, changes_, seen.metadata);
     const auto changes = changes_.newest();
-    if (form == Form::json) return mesh_line(seen.status, changes, *changes_.shard_events(), seen.metadata);
     return metrics_of({.status = seen.status, .leader_changes = seen.leader_changes, .changes = changes});
 }
 

@@ -14,12 +14,17 @@ constexpr protocol::Duration replies_are_kept_for = std::chrono::seconds{1};
 constexpr std::size_t most_jobs_a_second = 16;
 constexpr std::size_t most_histories_a_second = 8;  // For each, the node asks its peers.
 
-HttpReply as_http_reply(const protocol::Frame& frame) {
+HttpReply too_many_questions() {
+    return error(503, "limit", "this node gets too many different questions: ask again in a second");
+}
+
+HttpReply as_http_reply(const protocol::Frame& frame, const std::optional<protocol::ElectionName>& work) {
     if (const auto refusal = protocol::decode_reply(frame)) {
         if (refusal->reason == "internal") return error(500, refusal->reason, refusal->text);
         return error(refusal->reason == "limit" ? 503 : 404, refusal->reason, refusal->text);
     }
-    return {.shared = std::make_shared<const std::string>(protocol::to_json(frame).value_or("{}") + "\n")};
+    return {.shared = std::make_shared<const std::string>(work ? timeline_line(frame, *work)
+                                                               : protocol::to_json(frame).value_or("{}") + "\n")};
 }
 
 }  // namespace
@@ -27,8 +32,8 @@ HttpReply as_http_reply(const protocol::Frame& frame) {
 struct ReplyCache::Kept {
     protocol::Time at{};
     protocol::Frame frame;
-    std::mutex mutex;  // Held while the reply is made of the frame.
-    std::optional<HttpReply> reply;
+    std::mutex mutex;  // Held while a reply is made of the frame.
+    std::map<std::optional<protocol::ElectionName>, HttpReply> replies;  // The whole, and timelines.
 };
 
 ReplyCache::ReplyCache(Ask ask, protocol::Duration patience)
@@ -37,7 +42,8 @@ ReplyCache::ReplyCache(Ask ask, protocol::Duration patience)
              {Listing::workers, {LoopQuestion{patience}, 1}},
              {Listing::history, {LoopQuestion{2 * patience, "its main loop or its disk"}, most_histories_a_second}}} {}
 
-HttpServer::Answer ReplyCache::tell(const Question& question, protocol::Time now) {
+HttpServer::Answer ReplyCache::tell(const Question& question, protocol::Time now,
+                                    const std::optional<protocol::ElectionName>& work) {
     drop_old(now);
     std::unique_lock lock{mutex_};
     Lane& lane = lanes_.at(question.listing);
@@ -45,13 +51,11 @@ HttpServer::Answer ReplyCache::tell(const Question& question, protocol::Time now
         const std::shared_ptr<Kept> kept = found->second;
         lock.unlock();
         const std::lock_guard writing{kept->mutex};
-        if (!kept->reply) kept->reply = as_http_reply(kept->frame);
-        kept->frame = protocol::Frame{};  // Only now: after an exception, the next request needs the frame.
-        return *kept->reply;
+        if (const auto made = kept->replies.find(work); made != kept->replies.end()) return made->second;
+        if (work && kept->replies.size() >= most_histories_a_second) return too_many_questions();
+        return kept->replies.emplace(work, as_http_reply(kept->frame, work)).first->second;
     }
-    if (lane.kept.size() >= lane.most_a_second) {
-        return error(503, "limit", "this node gets too many different questions: ask again in a second");
-    }
+    if (lane.kept.size() >= lane.most_a_second) return too_many_questions();
     if (!lane.waiting.is_open()) lane.asked = question;
     return lane.waiting.wait(now, lock, [&] { ask_(question); });
 }

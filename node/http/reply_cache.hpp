@@ -34,8 +34,9 @@ public:
     explicit ReplyCache(Ask ask, protocol::Duration patience = LoopQuestion::usual_patience);
 
     // Called on a thread of the server, which also makes the text: a history may have megabytes, and the thread that
-    // calls show() sends the deadlines of sessions.
-    HttpServer::Answer tell(const Question& question, protocol::Time now);
+    // calls show() sends the deadlines of sessions. With `work`, the reply is its timeline, made of the whole history.
+    HttpServer::Answer tell(const Question& question, protocol::Time now,
+                            const std::optional<protocol::ElectionName>& work = {});
 
     // From any thread.
     void show(Listing listing, protocol::Frame reply, protocol::Time now);

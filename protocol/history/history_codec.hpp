@@ -1,7 +1,9 @@
 // The answer of control.sock to `history`: docs/control.md lists the fields.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -13,5 +15,11 @@ namespace bellwether::protocol {
 // `silent`: the names of the voters that have not answered.
 [[nodiscard]] Frame encode_history(std::uint64_t id, const std::vector<Change>& changes,
                                    const std::vector<std::string>& silent);
+
+// One entry of its `changes`. Fields that are missing or not understood keep their defaults.
+[[nodiscard]] Change decode_change(std::span<const std::byte> map);
+
+// The changes that such an answer has of one election, or of the shards of one set. The newest is first.
+[[nodiscard]] std::vector<Change> decode_history(const Frame& answer, const ElectionName& work);
 
 }  // namespace bellwether::protocol

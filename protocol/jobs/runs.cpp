@@ -8,6 +8,7 @@
 #include "protocol/jobs/calendar.hpp"
 #include "protocol/jobs/summary.hpp"
 #include "protocol/msgpack/map_writer.hpp"
+#include "protocol/status/outcome.hpp"
 
 namespace bellwether::protocol::jobs {
 
@@ -79,6 +80,7 @@ void write_run(MapWriter& map, const ListedRun& run) {
     map.field("result", run.result);
     run.exit_status ? map.field("exit_status", *run.exit_status) : map.nil("exit_status");
     map.name_or_nil("cause", run.cause);
+    write_remark(map, "outcome", outcome_of(run.result, run.exit_status.value_or(0), run.cause, run.slots));
 }
 
 }  // namespace

@@ -8,23 +8,24 @@
 #include <vector>
 
 #include "node/config/config_error.hpp"
-#include "protocol/base/wording.hpp"
 #include "protocol/findings/findings.hpp"
+#include "protocol/findings/forecast_words.hpp"
 #include "protocol/findings/job_forecast.hpp"
 #include "protocol/findings/mesh_forecast.hpp"
-#include "protocol/status/workers.hpp"
+#include "protocol/findings/work_state.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 #include "tools/cli/options/duration_option.hpp"
 #include "tools/cli/options/url_option.hpp"
+#include "tools/cli/status/ask_a_voter.hpp"
 #include "tools/cli/status/forecast_table.hpp"
 #include "tools/cli/status/known_work.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/status/status_reply.hpp"
 #include "tools/cli/status/summary.hpp"
-#include "tools/cli/status/worker_line.hpp"
 #include "tools/cli/subcommands.hpp"
 #include "tools/cli/text/screen.hpp"
+#include "tools/cli/text/table.hpp"
 #include "tools/cli/text/terminal.hpp"
 
 namespace bellwether::cli {
@@ -51,46 +52,11 @@ std::string as_json(const Status& status, const MeshForecast& forecast, const pr
     return protocol::to_json(frame).value_or("{}");
 }
 
-bool do_elections_survive(const MeshForecast& forecast) {
-    return forecast.without_leader.empty() && forecast.survivable_failures > 0;
-}
-
-// Jobs count only against the voter that answers, so that the voter with the trouble can be taken down for its repair.
-bool passes(const Status& status, const MeshForecast& forecast) {
-    return do_elections_survive(forecast) && why_jobs_need(status, status.name).empty();
-}
-
-// What follows the name of the mesh in the first line.
-std::string verdict_of(const Status& status, const MeshForecast& forecast) {
-    if (!forecast.without_leader.empty()) return ": no node leads " + label_without_leader(status) + " now";
-    if (!do_elections_survive(forecast)) return " may not survive the next failure";
-    if (const auto troubles = why_jobs_need(status, status.name); !troubles.empty()) {
-        return (do_jobs_lack_disks(status, status.name) ? " would start no scheduled job"
-                                                        : ": scheduled jobs may not start") +
-               (" without " + status.name + ", because " + protocol::joined(troubles));
-    }
-    std::string survives = " survives the failure of any " +
-                           protocol::amount(forecast.survivable_failures, involves_workers(status) ? "voter" : "host");
-    if (do_jobs_lack_majority(status)) {
-        return survives + (do_jobs_lack_disks(status, "") ? ", but no scheduled job can start now"
-                                                          : ", but scheduled jobs may not start now");
-    }
-    std::vector<std::string> needed;
-    bool is_certain = true;
-    for (const protocol::HostDeath& death : forecast.deaths) {
-        if (why_jobs_need(status, death.host).empty()) continue;
-        needed.push_back(death.host);
-        is_certain = is_certain && do_jobs_lack_disks(status, death.host);
-    }
-    if (needed.empty()) return survives;
-    return survives + ", but its scheduled jobs " + (is_certain ? "need " : "may need ") + protocol::joined(needed);
-}
-
 std::string as_text(const Status& status, const MeshForecast& forecast, const protocol::Findings& faults,
                     const Screen& screen) {
-    const std::string verdict = node::printable(status.cluster + verdict_of(status, forecast));
+    const protocol::Remark verdict = verdict_of(status, forecast, status.cluster);
     const std::string sets = shard_table(status, screen);
-    return screen.show(verdict, passes(status, forecast) ? Colour::good : Colour::bad) + "\n" +
+    return screen.show(node::printable(verdict.text), colour_of(verdict.tone)) + "\n" +
            finding_lines(faults, screen, /*all=*/false) + "\n" + (sets.empty() ? "" : sets + "\n") +
            forecast_table(status, forecast, screen);
 }
@@ -128,7 +94,7 @@ int run_forecast(const Source& source, const ForecastOptions& options) {
     } else {
         (void)print_shown(as_text(status, *forecast, faults, Screen::of_output()));
     }
-    return passes(status, *forecast) ? exit_done : exit_no;
+    return may_lose_a_voter(status, *forecast) ? exit_done : exit_no;
 }
 
 }  // namespace

@@ -6,9 +6,9 @@
 #include <vector>
 
 #include "protocol/base/wording.hpp"
-#include "protocol/findings/job_forecast.hpp"
+#include "protocol/findings/forecast_words.hpp"
+#include "protocol/findings/work_state.hpp"
 #include "protocol/status/workers.hpp"
-#include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {
@@ -16,67 +16,6 @@ namespace bellwether::cli {
 namespace {
 
 constexpr std::size_t most_worker_rows = 3;
-
-protocol::ElectionName election_of(const protocol::Succession& change) {
-    return protocol::ElectionName::parse(change.election).value_or(protocol::ElectionName{});
-}
-
-// A shard that goes to a worker, whichever that will be.
-bool goes_to_workers(const protocol::Status& status, const protocol::Succession& change) {
-    return change.next == protocol::any_worker && status.set_of(election_of(change)) != nullptr;
-}
-
-// A lock that no other host waits for needs no leader after its holder.
-bool loses_work(const protocol::Status& status, const protocol::HostDeath& death) {
-    return std::ranges::any_of(death.changes, [&](const protocol::Succession& change) {
-        return change.next.empty() && (!death.has_quorum || !status.find(election_of(change))->is_lock);
-    });
-}
-
-// "bravo leads default and jobs; no node leads backups; shares of orders: bravo has 6, charlie has 6"
-Cell consequence(const protocol::Status& status, const protocol::HostDeath& death) {
-    if (death.changes.empty()) {
-        const std::string without = label_without_leader(status);
-        return without.empty() ? "no change" : "still no node leads " + without;
-    }
-    std::map<std::string, std::vector<protocol::ElectionName>> led;
-    std::map<std::string, std::vector<std::string>> owners;  // Of the sets that keep a majority.
-    std::vector<protocol::ElectionName> spread;
-    for (const protocol::Succession& change : death.changes) {
-        const protocol::ElectionName name = election_of(change);
-        if (goes_to_workers(status, change)) {
-            spread.push_back(name);
-            continue;
-        }
-        const protocol::ShardSet* set = status.set_of(name);
-        const std::size_t shard = set == nullptr ? 0 : status.find(name)->shard;
-        const bool is_share = set != nullptr && shard < set->owners.size() && death.has_quorum;
-        if (!is_share || change.next.empty()) led[change.next].push_back(name);
-        if (!is_share) continue;
-        const auto [after, is_new] = owners.try_emplace(set->name.str());
-        if (is_new) after->second = status.names_of(set->owners);
-        after->second[shard] = change.next;
-    }
-    std::string text;
-    const auto add = [&](const std::string& part) { text += (text.empty() ? "" : "; ") + part; };
-    for (const auto& [leader, names] : led)
-        add((leader.empty() ? "no node" : leader) + " leads " + status.label_of(names));
-    if (!spread.empty()) add("workers take over " + status.label_of(spread));
-    for (auto& [set, names] : owners) {
-        std::erase(names, "");
-        std::erase(names, death.host);
-        if (!names.empty()) add("shares of " + set + ": " + shares_text(names, {}, names_of_workers(status)));
-    }
-    if (!loses_work(status, death)) return text;
-    return {text + (death.has_quorum ? "" : ", as no majority is left"), Colour::bad};
-}
-
-Cell consequence_with_jobs(const protocol::Status& status, const protocol::HostDeath& death) {
-    if (!death.has_quorum || why_jobs_need(status, death.host).empty()) return consequence(status, death);
-    const char* jobs =
-        do_jobs_lack_disks(status, death.host) ? "no scheduled job starts" : "scheduled jobs may not start";
-    return {(death.changes.empty() ? "" : consequence(status, death).text + "; ") + jobs, Colour::bad};
-}
 
 // "any of 20 workers", "workers take over 12 or 13 shards of orders"
 Row common_row(const protocol::Status& status, const std::vector<const protocol::HostDeath*>& deaths) {
@@ -89,7 +28,8 @@ Row common_row(const protocol::Status& status, const std::vector<const protocol:
     std::vector<std::string> parts;
     parts.reserve(shares.size());
     for (const auto& [set, numbers] : shares) {
-        parts.push_back(range_text(numbers) + (std::ranges::max(numbers) == 1 ? " shard of " : " shards of ") + set);
+        parts.push_back(protocol::range_text(numbers) +
+                        (std::ranges::max(numbers) == 1 ? " shard of " : " shards of ") + set);
     }
     return {"any of " + protocol::amount(deaths.size(), "worker"), "workers take over " + protocol::joined(parts)};
 }
@@ -116,31 +56,16 @@ std::string last_resorts(const protocol::Status& status) {
 
 }  // namespace
 
-std::string label_without_leader(const protocol::Status& status) {
-    std::vector<protocol::ElectionName> names;
-    for (const protocol::ElectionStatus& election : status.elections) {
-        if (status.lacks_leader(election)) names.push_back(election.name);
-    }
-    return status.label_of(names);
-}
-
 std::string forecast_table(const protocol::Status& status, const protocol::MeshForecast& forecast,
                            const Screen& screen) {
-    // A row might say "no change" of the very host that keeps the majority of that leader together.
-    for (const protocol::ElectionStatus& election : status.elections) {
-        if (election.unheard_leader == protocol::nobody) continue;
-        return screen.show(status.name + " cannot tell what a failure would do, because it does not hear " +
-                           status.name_of(election.unheard_leader) + ". Ask " +
-                           protocol::joined(status.names_of(election.supporters)) + " instead.") +
-               "\n";
-    }
+    if (const std::string why = why_no_consequences(status); !why.empty()) return screen.show(why) + "\n";
     std::vector<Row> rows{heading({"IF IT FAILS", "THEN"})};
     const std::set<std::string> workers = names_of_workers(status);
     std::vector<const protocol::HostDeath*> alike;
     for (const protocol::HostDeath& death : forecast.deaths) {
         const auto is_spread = [&](const protocol::Succession& change) { return goes_to_workers(status, change); };
         if (!workers.contains(death.host) || !std::ranges::all_of(death.changes, is_spread)) {
-            rows.push_back({death.host, consequence_with_jobs(status, death)});
+            rows.push_back({death.host, consequence_of(status, death)});
         } else if (!death.changes.empty()) {
             alike.push_back(&death);
         }
@@ -148,7 +73,7 @@ std::string forecast_table(const protocol::Status& status, const protocol::MeshF
     if (alike.size() > most_worker_rows) {
         rows.push_back(common_row(status, alike));
     } else {
-        for (const protocol::HostDeath* death : alike) rows.push_back({death->host, consequence(status, *death)});
+        for (const protocol::HostDeath* death : alike) rows.push_back({death->host, consequence_of(status, *death)});
     }
     return table(rows, screen) + last_resorts(status);
 }

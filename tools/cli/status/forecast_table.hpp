@@ -9,9 +9,6 @@
 
 namespace bellwether::cli {
 
-// "backups and 4 shards of orders"
-[[nodiscard]] std::string label_without_leader(const protocol::Status& status);
-
 [[nodiscard]] std::string forecast_table(const protocol::Status& status, const protocol::MeshForecast& forecast,
                                          const Screen& screen);
 

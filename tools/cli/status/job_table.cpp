@@ -2,6 +2,7 @@
 
 #include "protocol/base/slot.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/status/outcome.hpp"
 #include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {
@@ -17,34 +18,15 @@ std::string success_cell(const protocol::JobStatus& job, std::chrono::system_clo
 
 }  // namespace
 
-Cell result_cell(const std::string& result, std::uint64_t exit_status) {
-    if (result == "succeeded") return {result, Colour::good};
-    if (result == "failed") return {"failed (" + std::to_string(exit_status) + ')', Colour::bad};
-    if (result == "interrupted") return {result, Colour::bad};
-    if (result == "claimed") return {"start unknown", Colour::bad};
-    if (result == "unknown") return {"end unknown", Colour::doubtful};
-    return result;
-}
-
 std::string job_table(const std::vector<protocol::JobStatus>& jobs, std::chrono::system_clock::time_point now,
                       const Screen& screen) {
     std::vector<Row> rows{heading({"JOB", "PER", "LAST SLOT", "HOST", "RESULT", "LAST SUCCESS"})};
     for (const protocol::JobStatus& job : jobs) {
         const std::string period =
             job.period_s == 0 ? "-" : protocol::jobs::period_text(std::chrono::seconds{job.period_s});
-        if (job.missed_slot != 0 && job.missed_slot >= job.slot && job.result != "running") {
-            rows.push_back({job.election.str(),
-                            period,
-                            job.missed_slot_text,
-                            "-",
-                            {"missed", Colour::bad},
-                            success_cell(job, now)});
-        } else if (job.host.empty()) {
-            rows.push_back({job.election.str(), period, "-", "-", "not run yet", success_cell(job, now)});
-        } else {
-            rows.push_back({job.election.str(), period, job.slot_text, job.host,
-                            result_cell(job.result, job.exit_status), success_cell(job, now)});
-        }
+        const protocol::LastRun last = last_run_of(job);
+        rows.push_back(
+            {job.election.str(), period, or_dash(last.slot), or_dash(last.host), last.outcome, success_cell(job, now)});
     }
     return table(rows, screen);
 }

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <chrono>
-#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -10,8 +9,6 @@
 #include "tools/cli/text/table.hpp"
 
 namespace bellwether::cli {
-
-[[nodiscard]] Cell result_cell(const std::string& result, std::uint64_t exit_status);
 
 [[nodiscard]] std::string job_table(const std::vector<protocol::JobStatus>& jobs,
                                     std::chrono::system_clock::time_point now, const Screen& screen);

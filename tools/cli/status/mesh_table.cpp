@@ -8,6 +8,7 @@
 
 #include "protocol/base/shards.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/findings/host_state.hpp"
 #include "protocol/status/workers.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/text/table.hpp"
@@ -33,75 +34,12 @@ struct Line {
 
 using Lines = std::map<std::string, Line>;
 
-// What other nodes would say of this one.
-PeerStatus as_peer(const Status& status) {
-    return {.id = status.self,
-            .name = status.name,
-            .voter = status.voter,
-            .priority = status.priority,
-            .votes = status.votes,
-            .leaving = status.leaving,
-            .draining = status.draining,
-            .unfit = status.condition.health != protocol::Health::passes,
-            .version = status.version};
-}
-
-// "default and 4 shards of orders"
-std::string work_led_by(protocol::NodeId node, const Status& status) {
-    std::vector<protocol::ElectionName> led;
-    for (const ElectionStatus& election : status.elections) {
-        if (election.leader == node) led.push_back(election.name);
-    }
-    // In "4 shards of orders and mail", both would seem to be sets.
-    std::stable_partition(led.begin(), led.end(), [&](const auto& name) { return status.set_of(name) == nullptr; });
-    return status.label_of(led);
-}
-
-// To lead is no state of a node: with several elections, "leads" in several rows would look like a split brain.
-Line line_of(const PeerStatus& node, const Status& status) {
-    Line line{.id = node.id.value, .version = node.version, .leads = work_led_by(node.id, status)};
-    const auto priority = node.own_priority.value_or(node.priority).value;
-    if (node.voter) line.priority = std::to_string(priority);
-    if (node.leaving) {
-        line.state = {"leaves", Colour::doubtful};
-    } else if (node.draining) {
-        line.state = {"drained", Colour::doubtful};
-    } else if (node.unfit) {
-        line.state = {"fails check", Colour::doubtful};
-    } else if (node.voter && !node.votes) {
-        line.state = {"starts", Colour::doubtful};
-    } else {
-        line.state = {node.voter || (status.is_worker && node.id == status.self) ? "up" : "observes"};
-        line.is_usual = line.leads.empty();
-    }
+Line line_of(const PeerStatus& node, const Status& status, const std::vector<std::string>& wanted_voters) {
+    const protocol::Remark state = state_of(node, status, wanted_voters);
+    Line line{.id = node.id.value, .state = state, .version = node.version, .leads = work_led_by(node.id, status)};
+    if (node.voter) line.priority = std::to_string(node.own_priority.value_or(node.priority).value);
+    line.is_usual = state.tone == protocol::Tone::plain && line.leads.empty();
     return line;
-}
-
-void add_what_is_seen(Lines& lines, const Status& status) {
-    for (const PeerStatus& peer : status.peers) {
-        Line line = line_of(peer, status);
-        if (!status.hears(peer) || peer.is_silent) {
-            const bool was_heard = peer.incarnation != protocol::Incarnation{};
-            line.state = {!was_heard ? "never heard" : peer.leaving ? "left" : "silent", Colour::bad};
-            line.is_usual = false;
-        }
-        if (peer.other_mesh || peer.rival_list || peer.is_too_old()) {
-            line.state = {peer.other_mesh ? "other mesh" : peer.rival_list ? "rival" : "too old", Colour::bad};
-            line.is_usual = false;
-        }
-        lines[peer.name] = std::move(line);
-    }
-}
-
-// Observers that are to become voters.
-void note_joining(Lines& lines, const Status& status) {
-    for (const std::string& wanted : status.names_of(status.wanted_voters)) {
-        const auto line = lines.find(wanted);
-        if (line != lines.end() && line->second.state.text == "observes") {
-            line->second.state = {"joins", Colour::doubtful};
-            line->second.is_usual = false;
-        }
-    }
 }
 
 std::string why_not_asked(const client::NoReply& none) {
@@ -111,16 +49,20 @@ std::string why_not_asked(const client::NoReply& none) {
 
 Lines lines_of(const std::vector<Account>& accounts) {
     Lines lines;
-    if (const Status* best = best_status(accounts)) add_what_is_seen(lines, *best);
+    const Status* best = best_status(accounts);
+    std::vector<std::string> wanted_voters;
+    if (best != nullptr) {
+        wanted_voters = best->names_of(best->wanted_voters);
+        for (const PeerStatus& peer : best->peers) lines[peer.name] = line_of(peer, *best, wanted_voters);
+    }
     for (const Account& account : accounts) {
         if (const Status* status = account.status()) {
-            lines[status->name] = line_of(as_peer(*status), *status);
+            lines[status->name] = line_of(as_peer(*status), *status, wanted_voters);
         } else if (!lines.contains(account.node)) {
             lines[account.node].id = UINT64_MAX;
             lines[account.node].state = {why_not_asked(std::get<client::NoReply>(account.answer)), Colour::doubtful};
         }
     }
-    if (const Status* best = best_status(accounts)) note_joining(lines, *best);
     return lines;
 }
 

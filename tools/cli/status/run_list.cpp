@@ -1,15 +1,13 @@
 #include "tools/cli/status/run_list.hpp"
 
-#include <algorithm>
 #include <string>
 #include <utility>
 #include <variant>
 
 #include "client/control.hpp"
-#include "protocol/base/wording.hpp"
 #include "protocol/local/local_codec.hpp"
+#include "protocol/status/outcome.hpp"
 #include "tools/cli/exit_status.hpp"
-#include "tools/cli/status/job_table.hpp"
 
 namespace bellwether::cli {
 
@@ -24,17 +22,8 @@ Json ask_runs(const Source& source, const protocol::ElectionName& job, std::chro
 }
 
 Cell outcome_of_run(const Json& run) {
-    const std::string result = text_of(run, "result");
-    const std::uint64_t slots = number_of(run, "slots");
-    const std::string next = " in the next " + protocol::amount(slots - 1, "slot");
-    if (result == "not_called") return slots == 1 ? "not called" : "not called, nor" + next;
-    if (result == "paused") return slots == 1 ? "paused" : "paused, also" + next;
-    std::string cause = text_of(run, "cause");
-    if (result == "missed") return {"missed: " + cause, Colour::bad};
-    Cell cell = result_cell(result, number_of(run, "exit_status"));
-    std::ranges::replace(cause, '_', ' ');
-    if (!cause.empty()) cell.text += ": " + cause;
-    return cell;
+    return protocol::outcome_of(text_of(run, "result"), number_of(run, "exit_status"), text_of(run, "cause"),
+                                number_of(run, "slots"));
 }
 
 }  // namespace bellwether::cli

@@ -9,6 +9,7 @@
 
 #include "node/config/config_error.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/findings/work_state.hpp"
 #include "tools/cli/status/shard_table.hpp"
 #include "tools/cli/text/table.hpp"
 
@@ -30,20 +31,6 @@ std::string in_milliseconds(Duration duration) {
     char text[32];
     std::snprintf(text, sizeof text, "%.1f ms", std::chrono::duration<double, std::milli>{duration}.count());
     return text;
-}
-
-std::string how_it_is_led(const Status& status, const ElectionStatus& election) {
-    if (const auto left = election.lost_session_left; left > Duration{}) {
-        return "waits up to " + protocol::text(left) + " for the last deadline of its process";
-    }
-    if (election.unheard_leader != protocol::nobody)
-        return status.name_of(election.unheard_leader) + " may lead, and is not heard here";
-    if (election.is_paused) return election.leader == protocol::nobody ? "paused" : "stops for a pause";
-    if (election.leader == protocol::nobody && !status.has_applicant(election))
-        return election.lock_awaits_undrain ? "waits for undrain" : "no candidate";
-    if (const auto heir = status.name_of(election.heir); !heir.empty()) return "hands over to " + heir;
-    const auto hold = election.hold_left;
-    return protocol::text(election.reason) + (hold > Duration{} ? ", held for " + protocol::text(hold) : "");
 }
 
 Cell next_leader(const std::string& leader, const std::string& election, const MeshForecast* forecast) {
@@ -116,14 +103,12 @@ std::string election_table(const Status& status, const MeshForecast* forecast, c
         const ElectionStatus& election = *each;
         const std::string name = election.name.str();
         const std::string leader = status.name_of(election.leader);
-        const bool lacks_leader = status.lacks_leader(election);
-        if (is_short && !lacks_leader && !stands_out(election)) {
+        if (is_short && !status.lacks_leader(election) && !stands_out(election)) {
             ++hidden;
             continue;
         }
-        rows.push_back({name, lacks_leader ? Cell{"none", Colour::bad} : Cell{or_dash(leader)},
-                        next_leader(leader, name, forecast), leader.empty() ? "-" : protocol::text(election.token),
-                        how_it_is_led(status, election)});
+        rows.push_back({name, leader_of(status, election), next_leader(leader, name, forecast),
+                        leader.empty() ? "-" : protocol::text(election.token), how_it_is_led(status, election)});
     }
     return (rows.size() > 1 ? table(rows, screen) : "") +
            (hidden == 0 ? "" : std::to_string(hidden) + " elections are as usual; --verbose shows all\n");

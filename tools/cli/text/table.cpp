@@ -1,6 +1,7 @@
 #include "tools/cli/text/table.hpp"
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
 #include <numeric>
 
@@ -41,6 +42,11 @@ void fit(std::vector<std::size_t>& widths, const Row& heads, std::size_t limit) 
 }
 
 }  // namespace
+
+Colour colour_of(protocol::Tone tone) {
+    constexpr std::array colours{Colour::none, Colour::good, Colour::doubtful, Colour::bad};
+    return colours.at(static_cast<std::size_t>(tone));
+}
 
 std::string table(const std::vector<Row>& rows, const Screen& screen) {
     auto widths = widths_of(rows);

@@ -5,13 +5,17 @@
 #include <utility>
 #include <vector>
 
+#include "protocol/status/remark.hpp"
 #include "tools/cli/text/screen.hpp"
 
 namespace bellwether::cli {
 
+[[nodiscard]] Colour colour_of(protocol::Tone tone);
+
 struct Cell {
     Cell(std::string content, Colour paint = Colour::none) : text{std::move(content)}, colour{paint} {}
     Cell(const char* content) : text{content} {}
+    Cell(protocol::Remark remark) : text{std::move(remark.text)}, colour{colour_of(remark.tone)} {}
 
     std::string text;
     Colour colour = Colour::none;

@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include "protocol/base/shards.hpp"
+#include "protocol/findings/work_state.hpp"
 #include "tests/unit/protocol/status/seen_mesh.hpp"
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/status/forecast_table.hpp"
@@ -50,8 +51,8 @@ TEST_F(ASetOfShards, IsOneLine) {
     EXPECT_EQ(shard_table(status, {}),
               "SET     SIZE       OWNERS\norders  12 shards  alpha has 4, bravo has 4, charlie has 4\n");
     EXPECT_THAT(elections(), Not(HasSubstr("orders")));
-    const Summary summary = summary_of(accounts(), nullptr);
-    EXPECT_EQ(summary.facts, "alpha leads \"default\"; 12 shards have an owner; 3 of 3 voters are up");
+    const protocol::Summary summary = summary_of(accounts(), nullptr);
+    EXPECT_EQ(summary.facts(), "alpha leads \"default\"; 12 shards have an owner; 3 of 3 voters are up");
     EXPECT_TRUE(summary.idle.empty());
     EXPECT_EQ(mesh_status(accounts(), orders), exit_done);
 }
@@ -64,7 +65,7 @@ TEST_F(ASetOfShards, NamesAnIdleHostWith0) {
 TEST_F(ASetOfShards, LacksTheOwnerOfAShardWhoseNameIsTaken) {
     status.elections[2].shards = 0;
     complete_sets(status);
-    EXPECT_THAT(summary_of(accounts(), nullptr).facts, HasSubstr("1 of 12 shards has no owner"));
+    EXPECT_THAT(summary_of(accounts(), nullptr).facts(), HasSubstr("1 of 12 shards has no owner"));
     EXPECT_EQ(mesh_status(accounts(), orders), exit_unknown);
 }
 
@@ -73,7 +74,7 @@ TEST_F(ASetOfShards, NamesThoseWithoutAnOwner) {
     lose(5);
     EXPECT_THAT(shard_table(status, {}),
                 HasSubstr("  alpha has 4, bravo has 4, charlie has 2; no owner for shards 2 and 5\n"));
-    EXPECT_THAT(summary_of(accounts(), nullptr).facts, HasSubstr("2 of 12 shards have no owner"));
+    EXPECT_THAT(summary_of(accounts(), nullptr).facts(), HasSubstr("2 of 12 shards have no owner"));
     EXPECT_EQ(label_without_leader(status), "2 shards of orders");
     EXPECT_EQ(mesh_status(accounts(), orders), exit_unknown);
     const auto named = [](const char* name) { return *protocol::ElectionName::parse(name); };
@@ -81,7 +82,7 @@ TEST_F(ASetOfShards, NamesThoseWithoutAnOwner) {
               "2 shards of orders, a and 2 more");
     std::vector<std::string> owners(256);
     owners[0] = "a";
-    EXPECT_EQ(shares_text(owners), "a has 1; no owner for shards 1, 2, 3, 4, 5, 6, 7 and 248 more");
+    EXPECT_EQ(protocol::shares_text(owners), "a has 1; no owner for shards 1, 2, 3, 4, 5, 6, 7 and 248 more");
 }
 
 TEST_F(ASetOfShards, ThatRunsNowhereHasNoCandidate) {

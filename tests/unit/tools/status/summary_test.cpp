@@ -17,7 +17,7 @@ using protocol::Status;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-Summary summary_of_one(const Status& status, const std::vector<protocol::Counter>& counters = {}) {
+protocol::Summary summary_of_one(const Status& status, const std::vector<protocol::Counter>& counters = {}) {
     const Status seen = as_received(status, counters);
     const auto forecast = forecast_of(seen);
     return summary_of({{status.name, StatusReply{seen}}}, &*forecast);
@@ -268,7 +268,7 @@ TEST(ASummary, IsNotOkWhileAVoterCannotVoteYet) {
 
 TEST(ASummary, RemarksThatAHeartbeatTakesSeveralPackets) {
     EXPECT_TRUE(summary_of_one(seen_mesh(), {{"heartbeat_bytes", 1166}}).findings.empty());
-    const Summary summary = summary_of_one(seen_mesh(), {{"heartbeat_bytes", 2375}});
+    const protocol::Summary summary = summary_of_one(seen_mesh(), {{"heartbeat_bytes", 2375}});
     ASSERT_EQ(summary.findings.size(), 1U);
     EXPECT_THAT(summary.findings[0].sentence, HasSubstr("takes 3 packets of up to 1,280 bytes"));
     EXPECT_EQ(verdict("demo", summary).exit_status, 0);

@@ -1,0 +1,117 @@
+#include "protocol/findings/work_state.hpp"
+
+#include <algorithm>
+#include <map>
+
+#include "protocol/base/wording.hpp"
+#include "protocol/status/sets.hpp"
+
+namespace bellwether::protocol {
+
+namespace {
+
+constexpr std::size_t most_workers_by_name = 4;
+
+}  // namespace
+
+bool is_unwanted(const Status& status, const ElectionStatus& election) {
+    return status.is_idle(election) && !election.is_retried;
+}
+
+Remark leader_of(const Status& status, const ElectionStatus& election) {
+    if (election.leader != nobody) return {status.name_of(election.leader)};
+    const bool awaits_retry = election.is_retried && !election.is_paused && election.unheard_leader == nobody;
+    return status.lacks_leader(election) || awaits_retry ? Remark{"none", Tone::bad} : Remark{"-"};
+}
+
+std::string how_it_is_led(const Status& status, const ElectionStatus& election) {
+    if (const auto left = election.lost_session_left; left > Duration{}) {
+        return "waits up to " + text(left) + " for the last deadline of its process";
+    }
+    if (election.unheard_leader != nobody)
+        return status.name_of(election.unheard_leader) + " may lead, and is not heard here";
+    if (election.is_paused) return election.leader == nobody ? "paused" : "stops for a pause";
+    if (election.leader == nobody && !status.has_applicant(election))
+        return election.lock_awaits_undrain ? "waits for undrain" : "no candidate";
+    if (const auto heir = status.name_of(election.heir); !heir.empty()) return "hands over to " + heir;
+    const auto hold = election.hold_left;
+    return text(election.reason) + (hold > Duration{} ? ", held for " + text(hold) : "");
+}
+
+std::string label_without_leader(const Status& status) {
+    std::vector<ElectionName> names;
+    for (const ElectionStatus& election : status.elections) {
+        if (status.lacks_leader(election)) names.push_back(election.name);
+    }
+    return status.label_of(names);
+}
+
+Remark owners_of(const Status& status, const ShardSet& set) {
+    const bool lacks_owner = !set.taken.empty() || std::ranges::any_of(status.elections, [&](const auto& election) {
+        return election.set == set.name.view() && (status.lacks_leader(election) || election.keeps_failing);
+    });
+    std::vector<std::size_t> paused;
+    for (const ElectionStatus& election : status.elections) {
+        const bool is_of_set = election.set == set.name.view() && election.shard < set.shards;
+        if (is_of_set && election.is_paused) paused.push_back(election.shard);
+    }
+    std::vector<std::string> owners = status.names_of(set.owners);
+    for (const ElectionStatus& election : status.elections) {
+        if (election.set != set.name.view() || election.shard >= owners.size()) continue;
+        if (election.unheard_leader != nobody)
+            owners[election.shard] = "perhaps " + status.name_of(election.unheard_leader);
+    }
+    const bool has_owner = std::ranges::any_of(owners, [](const std::string& owner) { return !owner.empty(); });
+    if (!has_owner && !lacks_owner) return {paused.size() == set.shards ? "paused" : "no candidate"};
+    const std::string shares = shares_text(owners, status.names_of(set.hosts), names_of_workers(status), paused);
+    return {shares, lacks_owner ? Tone::bad : Tone::plain};
+}
+
+std::string shares_text(const std::vector<std::string>& owners, const std::vector<std::string>& hosts,
+                        const std::set<std::string>& workers, const std::vector<std::size_t>& paused) {
+    std::map<std::string, std::size_t> shares;
+    std::vector<std::size_t> unowned;
+    for (std::size_t shard = 0; shard < owners.size(); ++shard) {
+        owners[shard].empty() ? unowned.push_back(shard) : void(++shares[owners[shard]]);
+    }
+    if (shares.empty()) return "no owner";
+    for (const std::string& host : hosts) shares.try_emplace(host);
+    std::vector<std::size_t> of_workers;
+    for (const auto& [host, share] : shares) {
+        if (workers.contains(host)) of_workers.push_back(share);
+    }
+    std::string text;
+    if (of_workers.size() > most_workers_by_name) {
+        text = amount(of_workers.size(), "worker") + " with " + range_text(of_workers) + " each";
+        std::erase_if(shares, [&](const auto& each) { return workers.contains(each.first); });
+    }
+    for (const auto& [host, share] : shares)
+        text += (text.empty() ? "" : ", ") + host + " has " + std::to_string(share);
+    std::erase_if(unowned, [&](std::size_t shard) { return std::ranges::count(paused, shard) > 0; });
+    if (!paused.empty()) text += "; " + shard_numbers(paused) + " paused";
+    return unowned.empty() ? text : text + "; no owner for " + shard_numbers(unowned);
+}
+
+std::set<std::string> names_of_workers(const Status& status) {
+    std::set<std::string> names;
+    if (status.is_worker) names.insert(status.name);
+    for (const WorkerStatus& worker : status.workers.named) names.insert(worker.name);
+    return names;
+}
+
+std::string range_text(const std::vector<std::size_t>& numbers) {
+    const auto [least, most] = std::ranges::minmax(numbers);
+    if (least == most) return std::to_string(least);
+    return std::to_string(least) + (most == least + 1 ? " or " : " to ") + std::to_string(most);
+}
+
+bool is_shown_by_set(const Status& status, const ElectionStatus& election) {
+    return !election.set.empty() || status.set_named(election.name) != nullptr;
+}
+
+bool is_meant_by(const Status& status, const ElectionName& name, const ElectionStatus& election) {
+    const ShardSet* set = status.set_named(name);
+    return set == nullptr ? election.name == name : election.set == name.view() && election.shard < set->shards;
+}
+
+}  // namespace bellwether::protocol
