@@ -1,46 +1,72 @@
 // The changes of the leader: one up close, and the list of all.
 
-function changes(drawing, election) {
-  if (election.changes.length === 0) return [];
-  const timeOf = ({ at }) => (drawing.isLive ? moment(at) : `${(at / second).toFixed(1)} s`);
-  const close = html('section', { class: 'close', 'aria-live': 'polite' });
-  const rows = election.changes.map((change, index) => html('tr', {},
-    html('td', { class: 'time' }, timeOf(change)),
-    html('td', {}, html('button', { type: 'button', click: () => choose(index) }, change.text)),
-    html('td', {}, change.leader),
-    html('td', { class: 'number' }, change.gap ? (change.isBound ? 'up to ' : '') + length(change.gap) : '')));
+const idOf = ({ id, at }) => id ?? at;
 
-  function choose(index) {
-    chosen.change = election.changes[index].at;
-    showClose(index);
-  }
+// The one that the reader has chosen. Its id changes if it gains shards, or if a leader follows on a loss.
+// Without a choice, a live page shows the newest change, and a report the longest.
+function currentChange(drawing, { changes }) {
+  const { change: wanted } = chosen;
+  if (!wanted) return drawing.isLive ? changes.at(-1) : nearest(changes, ({ gap }) => -gap);
+  return changes.find((each) => idOf(each) === idOf(wanted)) ??
+    nearest(changes, ({ view }) => Math.abs(view.zero - wanted.view.zero));
+}
 
-  function showClose(index) {
-    const change = election.changes[index];
-    const step = (by, words, sign) => html('button', {
-      type: 'button',
-      'aria-label': words,
-      disabled: election.changes[index + by] ? undefined : '',
-      click: () => choose(index + by),
-    }, sign);
-    rows.forEach((row, each) => row.toggleAttribute('aria-current', each === index));
-    close.replaceChildren(
-      html('header', {}, html('h2', {}, 'The change at ', html('time', { class: 'time' }, timeOf(change))),
-        html('span', {}, `${index + 1} of ${rows.length}`),
-        step(-1, 'the change before', '‹'), step(1, 'the next change', '›')),
-      ...(election.isLost ? [html('div', { class: 'bad' }, 'Now there is no leader. This was earlier:')] : []),
-      html('h3', {}, change.text),
-      html('p', {}, change.details ?? `${change.leader} led ${length(change.at - change.view.zero)} later.`),
-      lanes(drawing, election, change.view), legend(drawing, election, change.view));
-  }
+const chooseChange = ({ changes }, change) => choose({ change, knownChanges: new Set(changes.map(idOf)) });
 
-  const longest = election.changes.reduce((best, { gap }, index, all) => (gap > all[best].gap ? index : best), 0);
-  const before = election.changes.findIndex(({ at }) => at === chosen.change);
-  showClose(before >= 0 ? before : drawing.isLive ? rows.length - 1 : longest);
-  const heads = ['at', 'what happened', 'next leader', drawing.isLive ? 'gap' : 'took']
-    .map((text) => html('th', {}, text));
-  const table = html('table', { class: 'changes' }, html('thead', {}, html('tr', {}, ...heads)),
-    html('tbody', {}, ...(drawing.isLive ? [...rows].reverse() : rows)));
-  const summary = rows.length === 1 ? '1 change' : `All ${rows.length} changes`;
-  return [close, folded('changes', summary, table)];
+// For controls from which the change may be out of sight.
+function showChange(election, change) {
+  if (!change) return;
+  chooseChange(election, change);
+  document.querySelector('.close').scrollIntoView({ block: 'nearest' });
+}
+
+// The reader stays with the chosen change, but learns of those that have come since, and above all of a fault.
+function newerChange(election, current) {
+  if (!chosen.change) return null;
+  const { changes } = election;
+  const newer = changes.slice(changes.findLastIndex((each) => chosen.knownChanges.has(idOf(each))) + 1)
+    .filter((each) => each !== current);
+  const change = newer.findLast(({ isFault }) => isFault) ?? newer.at(-1);
+  const click = () => {
+    chooseChange(election, change);
+    document.querySelector('.close h3').focus();  // This button is gone.
+  };
+  return change && html('div', { class: 'newer', role: 'status', 'data-key': 'newer' },
+    html('button', { type: 'button', click }, html('strong', {}, 'New: '), change.text));
+}
+
+function timeOfChange({ isLive }, { at, isMisdated }) {
+  return isMisdated ? 'an unknown time' : isLive ? moment(at) : `${(at / second).toFixed(1)} s`;
+}
+
+function closeView(drawing, election, change) {
+  const { changes } = election;
+  const index = changes.indexOf(change);
+  // A button that is disabled would lose the focus.
+  const step = (to, words, sign) => html('button', {
+    type: 'button', 'aria-label': words, 'aria-disabled': !to, click: () => to && chooseChange(election, to),
+  }, sign);
+  return html('section', { class: 'close', 'data-key': 'close' },
+    html('header', {}, html('h2', {}, 'The change at ', html('time', { class: 'time' }, timeOfChange(drawing, change))),
+      html('span', {}, `${index + 1} of ${changes.length}`),
+      step(changes[index - 1], 'the change before', '‹'), step(changes[index + 1], 'the next change', '›')),
+    newerChange(election, change),
+    election.lack && change.leader &&
+      html('div', { class: 'bad', 'data-key': 'lack' }, `${election.lack} This was earlier:`),
+    html('h3', { 'aria-live': 'polite', tabindex: -1 }, change.text),
+    html('p', {}, change.details ?? `${change.leader} led ${length(change.at - change.view.zero)} later.`),
+    lanes(drawing, election, change.view), legend(drawing, election, change.view));
+}
+
+function changeList(drawing, election, current) {
+  const rows = election.changes.map((change) =>
+    html('tr', { 'data-key': idOf(change), 'aria-current': change === current || undefined },
+      html('td', { class: 'time' }, timeOfChange(drawing, change)),
+      html('td', {}, html('button', { type: 'button', click: () => showChange(election, change) }, change.text)),
+      html('td', {}, change.leader),
+      html('td', { class: 'number' }, change.gap ? (change.isBound ? 'up to ' : '') + length(change.gap) : '')));
+  const heads = ['at', 'what happened', 'next leader', drawing.isLive ? 'gap' : 'took'];
+  return folded('changes', rows.length === 1 ? '1 change' : `All ${rows.length} changes`,
+    html('table', { class: 'changes' }, html('thead', {}, html('tr', {}, heads.map((text) => html('th', {}, text)))),
+      html('tbody', {}, drawing.isLive ? rows.reverse() : rows)));
 }

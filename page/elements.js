@@ -4,14 +4,29 @@
 const visible = (text) =>
   text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (each) => `\\u{${each.codePointAt(0).toString(16)}}`);
 
+function dispatch(event) {
+  event.currentTarget.handlers[event.type]?.(event);
+}
+
+// The handlers of an element can be replaced, because it outlives the data for which it was made.
+function listen(element, handlers) {
+  element.handlers = handlers;
+  for (const type of Object.keys(handlers)) element.addEventListener(type, dispatch);
+}
+
+// Lists are flattened, and what is false or empty is left out.
+const present = (children) => children.flat(Infinity).filter(Boolean);
+
 // Makes an element. Children that are strings become text, never markup, whatever a name contains.
 function make(space, name, attributes, children) {
   const element = document.createElementNS(space, name);
+  const handlers = {};
   for (const [key, value] of Object.entries(attributes)) {
-    if (typeof value === 'function') element.addEventListener(key, value);
+    if (typeof value === 'function') handlers[key] = value;
     else if (value !== undefined) element.setAttribute(key, value);
   }
-  element.append(...children.map((child) => (typeof child === 'string' ? visible(child) : child)));
+  listen(element, handlers);
+  element.append(...present(children).map((child) => (typeof child === 'string' ? visible(child) : child)));
   return element;
 }
 
@@ -19,15 +34,18 @@ const htmlSpace = 'http://www.w3.org/1999/xhtml';
 
 // A browser may break a line at any hyphen, so each word such as "api-1" or "--for" gets a box of its own.
 function withWholeWords(child) {
-  if (typeof child !== 'string' || !child.includes('-')) return child;
-  const whole = (word) => (word.includes('-') ? make(htmlSpace, 'span', { class: 'whole' }, [word]) : word);
-  return make(htmlSpace, 'span', {}, child.split(/( )/).map(whole));
+  if (typeof child !== 'string') return child;
+  return child.split(/((?<![^ ])[^ -]*-[^ ]*)/)
+    .map((part, index) => (index % 2 ? make(htmlSpace, 'span', { class: 'whole' }, [part]) : part));
 }
 
 // An option holds only text, and a box would disturb the order of words in text of another direction.
-const html = (name, attributes = {}, ...children) =>
-  make(htmlSpace, name, attributes, ['option', 'bdi'].includes(name) ? children : children.map(withWholeWords));
+const html = (name, attributes = {}, ...children) => make(htmlSpace, name, attributes,
+  ['option', 'bdi'].includes(name) ? children : present(children).map(withWholeWords));
 const svg = (name, attributes = {}, ...children) => make('http://www.w3.org/2000/svg', name, attributes, children);
+
+// `draw` makes its content for a width.
+const plot = (attributes, draw) => Object.assign(svg('svg', { ...attributes, class: 'plot' }), { draw });
 
 // All times are in microseconds.
 const millisecond = 1e3;
@@ -44,12 +62,21 @@ function length(time) {
   return `${count < 10 ? Math.floor(count * 10) / 10 : Math.floor(count)} ${name}`;  // Cut, as the daemon does it.
 }
 
-// "2026-12-23 16:40:02", where the reader is.
+const twoDigits = (number) => String(number).padStart(2, '0');
+
+// "UTC", "UTC+05:30": that of the reader.
+function zoneAt(time) {
+  const ahead = -new Date(time / millisecond).getTimezoneOffset();
+  const [hours, minutes] = [Math.floor(Math.abs(ahead) / 60), Math.abs(ahead) % 60];
+  return ahead === 0 ? 'UTC' : `UTC${ahead > 0 ? '+' : '−'}${twoDigits(hours)}:${twoDigits(minutes)}`;
+}
+
+// "2026-12-23 16:40:02 UTC+01:00"
 function moment(time) {
   const date = new Date(time / millisecond);
-  const two = (number) => String(number).padStart(2, '0');
-  const clock = [date.getHours(), date.getMinutes(), date.getSeconds()].map(two).join(':');
-  return `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())} ${clock}`;
+  const clock = [date.getHours(), date.getMinutes(), date.getSeconds()].map(twoDigits).join(':');
+  const dayOfYear = [date.getMonth() + 1, date.getDate()].map(twoDigits).join('-');
+  return `${date.getFullYear()}-${dayOfYear} ${clock} ${zoneAt(time)}`;
 }
 
 // "1 shard", "4 shards"
@@ -75,19 +102,13 @@ function grouped(items, keyOf) {
   return groups;
 }
 
-// By its key, it stays open when the page is made again.
 const folded = (key, summary, ...children) =>
-  html('details', { 'data-key': key }, html('summary', {}, summary), ...children);
+  html('details', { 'data-key': key }, html('summary', {}, summary), children);
 
-const mostRows = 8;
-
-// The first rows, and the rest for the reader to open. Nothing if there are none.
-function shortTable(kind, heading, heads, rows, noun) {
-  if (rows.length === 0) return [];
-  const table = (some) => html('table', { class: kind },
-    html('thead', {}, html('tr', {}, ...heads.map((text) => html('th', { scope: 'col' }, text)))),
-    html('tbody', {}, ...some));
-  const rest = rows.slice(mostRows);
-  return [html('section', { class: 'wide' }, html('h2', {}, heading), table(rows.slice(0, mostRows)),
-    ...(rest.length > 0 ? [folded(kind, amount(rest.length, `more ${noun}`), table(rest))] : []))];
+// `options` are pairs of a text and a value.
+function choice(label, options, value, take) {
+  const select = html('select', { change: ({ target }) => take(target.value) },
+    options.map(([text, each]) => html('option', { value: each, 'data-key': each }, text)));
+  select.value = value;
+  return html('label', { 'data-key': label }, `${label} `, select);
 }

@@ -19,7 +19,7 @@ function(page_hash result text)
 endfunction()
 
 set(js "")
-foreach(file IN ITEMS elements lanes owners changes shards hosts verdict leaders jobs live main)
+foreach(file IN ITEMS elements redraw tables lanes owners changes timeline hosts verdict leaders jobs questions live main)
     file(READ ${CMAKE_CURRENT_LIST_DIR}/${file}.js text)
     string(APPEND js "${text}")
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_CURRENT_LIST_DIR}/${file}.js)

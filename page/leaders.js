@@ -12,44 +12,49 @@ function metadataOf(key, value) {
   return folded(`metadata ${key}`, `metadata, ${amount(pairs.length, 'key')}`, whole);
 }
 
-function electionRow({ name, leader, unheard, token, waiting, ofProcesses, isIdle, isPaused, metadata }) {
-  const lack = unheard ? `perhaps ${unheard}` : isPaused ? 'paused' : isIdle ? 'no process' : 'none';
-  return html('tr', {},
-    html('th', { scope: 'row' }, name),
-    leader === null ? html('td', { class: isIdle || unheard ? '' : 'bad' }, lack) :
-      html('td', {}, ofProcesses ? `a process on ${leader}` : leader,
-        ...metadata.map(({ value }) => metadataOf(name, value))),
-    html('td', { class: 'time' }, leader === null ? '' : String(token)),
-    html('td', {}, joined(waiting, 5, ', ') || 'none'));
+const named = (all, wanted) => all.find(({ name }) => name === wanted);
+
+// For each host by name, the numbers of its shards.
+function sharesOf(owners) {
+  const shares = grouped(owners.keys(), (shard) => owners[shard]);
+  return [...shares].filter(([host]) => host).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-function setRow({ name, owners, hosts: able, workers, isIdle, isLacking, isUnheard, paused = [], metadata }) {
-  const shares = sharesOf(owners);
-  const isAllPaused = paused.length === owners.length;
-  const unowned = isAllPaused ? 'paused' : isIdle ? 'no process' :
-    isUnheard && !isLacking ? 'some owners are not heard here' : unownedText(owners, paused);
-  const ofHost = ([host, own]) => html('div', { class: 'share' },
+function electionRow({ status, metadata }, { name, leader: judged, reason }) {
+  const { leader, token, candidate, candidates, ready_workers: ready } = named(status.elections, name);
+  // Only a voter that serves the workers knows how many there are.
+  const workers = ready ? [status.workers.limit === 0 ? 'workers' : amount(ready, 'worker')] : [];
+  const waiting = joined([...workers, ...candidates.filter((each) => each !== leader)], 5, ', ') || 'none';
+  if (leader === null) return [name, isTrouble(judged) ? remark(judged) : reason, '', waiting];
+  const own = metadata.filter(({ elections }) => elections.includes(name)).map(({ value }) => metadataOf(name, value));
+  return [name, [candidate === 'session' ? `a process on ${leader}` : leader, own], String(token), waiting];
+}
+
+function setRow({ status, metadata }, { name, owners: judged }) {
+  const { owners } = named(status.shard_sets, name);
+  const shards = new Set(status.elections.filter(({ set }) => set === name).map((shard) => shard.name));
+  const ofHost = ([host, own]) => html('div', { class: 'share', 'data-key': host },
     `${host}: ${own.length === 1 ? 'shard' : 'shards'} ${own.join(', ')}`,
-    ...metadata.filter(({ leader }) => leader === host).map(({ value }, index) =>
-      metadataOf(`${name} ${host} ${index}`, value)));
-  return html('tr', {},
-    html('th', { scope: 'row' }, name),
-    html('td', { class: 'time' }, amount(owners.length, 'shard')),
-    html('td', {},
-      ...(shares.length > 0 ? [folded(`set ${name}`, sharesText(owners, able, workers), ...shares.map(ofHost))] : []),
-      ...(paused.length > 0 && !isAllPaused ? [html('div', {}, `${numbered(paused)} paused`)] : []),
-      ...(unowned ? [html('div', { class: isLacking ? 'bad' : '' }, unowned)] : [])));
+    metadata.filter(({ leader, elections }) => leader === host && elections.some((each) => shards.has(each)))
+      .map(({ value }, index) => metadataOf(index, value)));
+  const shares = sharesOf(owners).map(ofHost);
+  return [name, amount(owners.length, 'shard'),
+    shares.length > 0 ? folded('shares', remark(judged), shares) : remark(judged)];
 }
 
 // What lacks a leader comes first, and what needs none last.
-function byNeed(all) {
-  const need = ({ isLacking, isIdle }) => (isLacking ? 0 : isIdle ? 2 : 1);
-  return all.length <= mostRows ? all : [...all].sort((a, b) => need(a) - need(b));
+const needOf = (judged, isIdle) => (isTrouble(judged) ? 0 : isIdle ? 2 : 1);
+
+// Between its runs, a scheduled job is only in the table of jobs.
+function leaderTable(mesh) {
+  const all = mesh.verdicts.elections.filter(({ name, idle }) => !idle || !named(mesh.verdicts.jobs, name));
+  const rows = ranked(all, ({ leader, idle }) => needOf(leader, idle)).map((each) => electionRow(mesh, each));
+  return rows.length > 0 && tableSection('leaders', 'Elections',
+    shortTable('leaders', ['election', 'leader', 'fencing token', 'other candidates'], rows, 'election'));
 }
 
-const leaderTable = (all) =>
-  shortTable('leaders', 'Elections', ['election', 'leader', 'fencing token', 'other candidates'],
-    byNeed(all).map(electionRow), 'election');
-
-const setTable = (all) =>
-  shortTable('sets', 'Sets of shards', ['set', 'size', 'shards per owner'], byNeed(all).map(setRow), 'set');
+function setTable(mesh) {
+  const rows = ranked(mesh.verdicts.sets, ({ owners, idle }) => needOf(owners, idle)).map((each) => setRow(mesh, each));
+  return rows.length > 0 && tableSection('sets', 'Sets of shards',
+    shortTable('sets', ['set', 'size', 'shards per owner'], rows, 'set'));
+}

@@ -155,16 +155,17 @@ class Live(_Page):
         origin = f"http://127.0.0.1:{bravo.http_port}/"
         self.browser.open(origin)
         self.until_headed("is well; alpha leads", "good")
-        self.browser.wait_for("document.body.innerText.includes('survives the failure of any host')")
+        self.browser.wait_for("document.body.innerText.includes('survives the failure of any 1 host')")
         rows = self.browser.run("[...document.querySelectorAll('.hosts tbody tr')].map((row) => row.innerText)")
-        self.assertEqual(rows, ["alpha\tleads\tall others\tbravo would lead",
-                                "bravo\tup\tall others\tall leaders stay",
-                                "charlie\tup\tall others\tall leaders stay"])
+        self.assertEqual(rows, ["alpha\tup\tdefault\tall others\tbravo leads default",
+                                "bravo\tup\t\tall others\tno change",
+                                "charlie\tup\t\tall others\tno change"])
         self.assertEqual(self.browser.run("document.querySelector('.leaders tbody').innerText"),
                          f"default\talpha\t{alpha.election()['token']}\tbravo, charlie")
         self.expect_quiet(origin)
         bravo.cli("run", "--election", "backups", "--", "true")
         self.until_headed('is well; alpha leads "default"', "good")  # No process wants to lead the other.
+        self.browser.wait_for("document.querySelectorAll('select').length === 2")
         self.browser.run("document.querySelector('select').focus()")
         alpha.kill()
         self.until_headed('is degraded; bravo leads "default"', "risk")
@@ -176,42 +177,28 @@ class Live(_Page):
         self.browser.wait_for("document.querySelector('.close .legend').innerText.includes('votes for the new')")
         charlie.kill()
         self.until_headed('lacks a leader; no node leads "default"', "bad")
-        alone = json.dumps("bravo\tup, but without a majority\tno other voter")
+        alone = json.dumps("bravo\tup\t\tno other voter")
         self.browser.wait_for(f"document.querySelector('.hosts').innerText.includes({alone})")
         self.browser.wait_for("document.body.textContent.includes('bravo lost its majority, because the daemon of ')")
+        self.browser.run("document.querySelector('.close button').click()")
         self.assertIn("Now there is no leader", self.browser.run("document.querySelector('.close').innerText"))
-        self.assertIn("needs 2 of its 3 voters", self.browser.run("document.body.innerText"))
+        self.assertIn("but a majority is 2", self.browser.run("document.body.innerText"))
         bravo.kill()
-        self.browser.wait_for("document.querySelector('[role=alert]')?.innerText.startsWith('No answer for ')")
-        self.assertEqual(self.browser.run("document.title"), "This node does not answer")
+        self.browser.wait_for("document.querySelector('[role=alert]')?.innerText.startsWith('bravo does not answer')")
+        self.assertEqual(self.browser.run("document.title"), "bravo does not answer")
         bravo.start()
+        self.browser.wait_for("!document.querySelector('[role=alert]')")
         self.browser.wait_for("document.querySelector('.findings strong')?.innerText === 'bravo reaches no majority'")
-
-    def test_a_busy_lock_that_pushes_a_failover_out_leaves_no_false_leader(self):
-        a, b, c = mesh = self.mesh(http=True, lease=3)
-        bars = "[...document.querySelectorAll('.leads:has(title)')].map((bar) => Number(bar.getAttribute('x')))"
-        note = "document.body.innerText.includes('bellwether history --election default has more')"
-        a.kill()
-        mesh.until_leads(b)
-        self.browser.open(f"http://127.0.0.1:{c.http_port}/")
-        self.browser.wait_for("document.querySelector('.close h3')?.innerText.startsWith('b took over from a')")
-        self.assertFalse(self.browser.run(note))
-        turns = 'for dir; do bellwether run --run-dir "$dir" --election stock --lock -- true || exit; done'
-        harness.run("sh", "-c", turns, "-", *[b.run_dir, c.run_dir] * 55)
-        self.browser.wait_for(note)
-        begin, = self.browser.run(bars)
-        self.assertGreater(begin, 0)
-        self.assertIn("b took over from a", c.cli("history", "--election", "default").text)
 
     def test_a_held_lock_without_a_waiter_is_no_risk_but_a_service_is(self):
         a, b, c = self.mesh(http=True)
         self.browser.open(f"http://127.0.0.1:{a.http_port}/")
         for host, name, options in (b, "stock", ["--lock"]), (c, "mail", ["--restart"]):
             host.spawn("bellwether", "run", "--election", name, *options, "--", "sleep", 600)
-            words = json.dumps(f'no node would lead "{name}"')
+            words = json.dumps(f"no node leads {name}")
             self.browser.wait_for(f"document.querySelector('.hosts')?.innerText.includes({words})")
         red = self.browser.run("[...document.querySelectorAll('.hosts .bad')].map((each) => each.innerText)")
-        self.assertEqual(red, ['no node would lead "mail"'])
+        self.assertEqual(red, ["no node leads mail"])
 
     def test_workers_have_one_lane_and_a_list_in_which_obstacles_come_first(self):
         mesh = self.mesh("alpha", http=True, workers=8, judged=False)
@@ -222,15 +209,15 @@ class Live(_Page):
             until(lambda: mesh["alpha"].election("indexer").get("leader") == "web-1", "web-1 leads")
         origin = f"http://127.0.0.1:{mesh['alpha'].http_port}/"
         self.browser.open(origin)
-        row = 'workers\t2 of at most 8; web-1 leads "indexer"\tthe voters that serve them\tweb-2 would lead "indexer"'
-        self.browser.wait_for(f"document.querySelector('.hosts tbody')?.lastChild.innerText === {json.dumps(row)}")
+        self.browser.wait_for("document.body.innerText.includes('2 workers (at most 8): web-1 leads indexer')")
+        self.browser.wait_for("document.querySelector('.workers').innerText.includes('web-2 leads indexer')")
         self.assertRegex(self.browser.run("document.querySelector('.leaders').innerText"),
                          r"indexer\ta process on web-1\t\d+\t1 worker")
-        self.assertEqual(self.browser.run("document.querySelector('.names').innerText"), "alpha\nall workers")
+        self.assertEqual(self.browser.wait_for("document.querySelector('.names')?.innerText"), "alpha\nall workers")
 
         mesh["alpha"].cli("drain", "web-2")
         rows = "[...document.querySelectorAll('.workers tbody tr')].map((row) => row.innerText.trim()).join('|')"
-        self.browser.wait_for(f"{rows} === 'web-2\\tdrained|web-1\\twell\\tindexer'")
+        self.browser.wait_for(f"{rows} === 'web-2\\tdrained|web-1\\tok\\tindexer\\tno node leads indexer'")
         self.browser.look(360)
         self.addCleanup(self.browser.look)
         self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
@@ -242,7 +229,7 @@ class Live(_Page):
         origin = f"http://127.0.0.1:{worker.http_port}/"
         self.browser.open(origin)
         self.browser.wait_for("document.querySelector('.findings')?.innerText.match(/mailer. fails on web-2/)")
-        self.assertRegex(self.browser.run("document.querySelector('h1 + p').innerText"), r'Here, .*"mailer" fails\.')
+        self.assertRegex(self.browser.run("document.querySelector('h1 + p').innerText"), r'"mailer" fails here\.')
         self.assertEqual(self.browser.run("document.querySelectorAll('.workers').length"), 0)
         self.expect_quiet(origin)
 
@@ -292,18 +279,6 @@ class Shards(_Page):
         until(lambda: "shards of orders: " in b.log(), "the log tells events")
         self.expect_quiet(origin)
 
-    def test_a_large_set_that_pushes_its_own_past_out_leaves_no_false_owner(self):
-        a, = self.mesh("a", http=True)
-        for starts in range(1, 4):
-            stream = a.stream("/lead/orders?shards=200")
-            until(lambda: len(stream.named("granted")) == 200, "a owns all shards")
-            until(lambda: len(a.http("/mesh").json["shard_events"]) >= min(starts, 2), "the event is on record")
-            if starts < 3:
-                stream.close()
-                until(lambda: not any(a.status()["shard_sets"][0]["owners"]), "the shards are free")
-        self.browser.open(f"http://127.0.0.1:{a.http_port}/")
-        self.browser.wait_for("document.body.innerText.includes('bellwether history --election orders has more')")
-
     def test_no_name_is_broken_at_its_hyphen(self):
         first, *_ = mesh = self.mesh("api-1 api-2 api-3", http=True, lease=30)
         for node in mesh:
@@ -322,8 +297,9 @@ class Shards(_Page):
         killed = time.time()
 
         def is_drawn_at_the_kill():
-            marks = self.browser.run("fetch('mesh').then((answer) => answer.json()).then(drawingOf)")["marks"]
-            return any(each["election"] == "mail" and abs(each["at"] / 1e6 - killed) < 1 for each in marks)
+            marks = self.browser.run("fetch('timeline/mail').then((answer) => answer.json())"
+                                     ".then((reply) => timelineOf({}, reply, Date.now() * 1000, []).marks)")
+            return any(abs(each["at"] / 1e6 - killed) < 1 for each in marks)
 
         for restart, node in (lambda: None, b), (a.start, a), (b.restart, b):
             restart()
@@ -342,8 +318,8 @@ class Shards(_Page):
             self.browser.wait_for(f"!!document.querySelector('option[value={election}]')")
             self.browser.run(f"Object.assign(document.querySelector('.choices select'), {{value: '{election}'}})"
                              ".dispatchEvent(new Event('change'))")
-            self.browser.wait_for(f"{gap}.startsWith('up to ')")
-            self.browser.wait_for(f"document.querySelector('.close svg').textContent.includes('{lack} for up to ')")
+            self.browser.wait_for(f"{gap}?.startsWith('up to ')")
+            self.browser.wait_for(f"document.querySelector('.close svg')?.textContent.includes('{lack} for up to ')")
         b.cli("transfer", "c")
         self.browser.wait_for(f"/^[0-9]/.test({gap})")
 
@@ -354,17 +330,15 @@ class Shards(_Page):
         self.browser.look(360)
         self.browser.open(f"http://127.0.0.1:{a.http_port}/")
         self.browser.wait_for("document.querySelector('.jobs tbody')?.innerText.includes('failed (3)')")
-        self.assertRegex(self.text(".jobs tbody"), r"^report.+a\s+failed \(3\)\nthe run of report ")
+        self.assertRegex(self.text(".jobs tbody"), r"(?s)^report.+a\s+failed \(3\)\nthe run of report ")
         self.browser.run("((select) => { select.value = 'report'; select.dispatchEvent(new Event('change')); })"
                          "(document.querySelector('.of-runs select'))")
         self.browser.wait_for("document.querySelector('.runs tbody') !== null")
         self.assertRegex(self.text(".runs tbody"), r"^\S+T00:00:00\S+\s+a\s.+\s\d+ s\s+failed \(3\)")
-        self.assertEqual(self.text("[data-key=leaders] > summary"), "192 more elections")
+        self.assertEqual(self.text("details[data-key=leaders] > summary"), "192 more elections")
         self.assertEqual(self.browser.run("document.querySelectorAll('.sets').length"), 0, "web-1 is no shard")
         self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), 360)
-        # The last section appears only if the start of "default" is by chance among the last 100 changes.
-        height = "document.querySelector('.close')?.offsetTop ?? document.documentElement.scrollHeight"
-        self.assertLess(self.browser.run(height), 2000)
+        self.assertLess(self.browser.wait_for("document.querySelector('.close')?.offsetTop"), 2000)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,174 @@
+"""The timeline of the live page explains a failover, of an election and of a set of shards."""
+
+import itertools
+import time
+
+import harness
+from harness import until
+from integration.live_page import OVERVIEW, PATIENCE, PHONE, PageCase, element
+from system.drill.hardware import Dials
+
+CROSS, BAND = f"{OVERVIEW} .mark", f"{OVERVIEW} .gap"
+SIX_SHARDS = "bellwether", "run", "--election", "orders", "--shards", 6, "--", "sleep", 600
+
+
+class Failover(PageCase):
+    def test_each_way_to_choose_a_change_shows_its_reason(self):
+        page = self.page
+        a, b, c = mesh = self.mesh(http=True, lease=3)
+        a.kill()
+        mesh.until_leads(b)
+        a.start()
+        mesh.until_leads(a)
+
+        def visit(width=1200):
+            page.look(width)
+            page.visit(c)
+            page.until_says(".close h3", "^a took over from b")
+
+        def until_failover_is_shown():
+            page.until_says(".close h3", "^b took over from a .*killed or crashed")
+            self.assertTrue(page.is_on_screen(".close h3"))
+
+        with self.subTest("a click on the cross, in a range in which the hand-over is right beside it"):
+            visit()
+            page.choose("Show the last", "day")
+            page.click(*page.middle_of(CROSS))
+            until_failover_is_shown()
+        with self.subTest("a tap on the band"):
+            visit(PHONE)
+            page.tap(*page.middle_of(BAND))
+            until_failover_is_shown()
+        with self.subTest("the keyboard"):
+            visit()
+            page.run(f"{page.select('Show the last')}.focus()")
+            names = []
+            while len(names) < 3 and not "".join(names[-1:]).startswith("b took over"):
+                page.press("Tab", 9)
+                names.append(page.run("document.activeElement.ariaLabel ?? ''"))
+            self.assertRegex(names[-1], "^b took over")
+            page.press("Enter", 13)
+            until_failover_is_shown()
+        with self.subTest("a reader who has gone back learns of the next failover"):
+            visit()
+            page.click(*page.middle_of(".close button"))
+            page.click(*page.middle_of(".close button"))
+            page.until_says(".close header", "1 of 3")
+            a.kill()
+            page.until_says(".close", "New: b took over from a")
+            self.assertIn("1 of 4", page.text(".close header"))
+            page.click(*page.middle_of(".newer button"))
+            page.until_says(".close header", "4 of 4")
+
+    def test_times_name_their_zone_and_a_lane_shows_when_its_host_was_away(self):
+        page = self.page
+        a, _, c = mesh = self.mesh(http=True, lease=3)
+        c.kill()
+        time.sleep(3)
+        c.start()
+        mesh.until_linked()
+        page.call("Emulation.setTimezoneOverride", timezoneId="Asia/Kolkata")
+        for node, words in (a, "a did not hear c for"), (c, "c did not run for"):
+            page.visit(node)
+            page.choose("Show the last", "minute")
+            with self.subTest("the lane", page=node):
+                page.wait_for(f"!!{element(OVERVIEW + ' .lives')}", PATIENCE)
+                *_, before, after = (box for box in page.boxes(f"{OVERVIEW} .lives") if box["title"] == "c")
+                second = page.boxes(f"{OVERVIEW} svg")[0]["width"] / 60
+                self.assertGreater(after["left"] - before["right"], 2.5 * second)
+                self.assertIn(words, [box["title"] for box in page.boxes(f"{OVERVIEW} .away")][-1])
+        with self.subTest("the zone"):
+            page.until_says(".close h2", r":\d\d UTC\+05:30$")
+            self.assertIn("UTC+05:30", page.text(f"{OVERVIEW} + .legend"))
+
+    def test_a_busy_lock_does_not_push_a_crash_out(self):
+        page = self.page
+        a, b, c = mesh = self.mesh(http=True, lease=3)
+        a.kill()
+        mesh.until_leads(b)
+        turns = 'for dir; do bellwether run --run-dir "$dir" --election cart --lock -- true || exit; done'
+        harness.run("sh", "-c", turns, "-", *[b.run_dir, c.run_dir] * 55)
+        until(lambda: {each["election"] for each in c.http("/mesh").json["changes"]} == {"cart"},
+              "the lock fills /mesh")
+        b.spawn("bellwether", "run", "--election", "cart", "--lock", "--", "sleep", 600)
+        mesh.until_leads(b, "cart")
+        page.visit(c)
+        page.until_says(".close h3", "^b took over from a")
+        self.assertEqual(len(page.boxes(CROSS)), 1)
+        page.choose("Election", "cart")
+        page.until_says("main", "bellwether history --election cart has more")
+
+
+class WrongClock(PageCase):
+    def test_one_node_leads_at_a_time(self):
+        page = self.page
+        a, b, _ = mesh = self.mesh(http=True, start=False)
+        clock = Dials(a)
+        mesh.boot()
+        for end, jump in (a.kill, 0), (a.stop, -1200), (a.stop, 1200):
+            end()
+            mesh.until_leads(b)
+            clock.move_clock(jump)
+            a.start()
+            mesh.until_leads(a)
+            a.cli("history")  # It learns of the changes that it has missed, and dates them by its clock.
+        page.visit(a)
+        page.choose("Show the last", "2 minutes")
+        page.until_says(".close header", "7 of 7")
+        bars = sorted(page.boxes(f"{OVERVIEW} .leads"), key=lambda box: box["left"])
+        for earlier, later in itertools.pairwise(bars):
+            self.assertLessEqual(earlier["right"], later["left"] + 1.1, bars)  # A bar is at least a pixel wide.
+        self.assertIn("an unknown time", page.run(f"{element('.changes')}.textContent"))
+
+
+class Shards(PageCase):
+    def test_a_set_opens_on_its_last_crash_and_shows_an_outage(self):
+        page = self.page
+        a, b, c = mesh = self.mesh(http=True, start=False)
+        clocks = [Dials(node) for node in mesh]
+        mesh.boot()
+
+        def until_shares(shares):
+            until(lambda: shares in c.cli("status", status=None).text, f"status says: {shares}")
+
+        for node in mesh:
+            node.spawn(*SIX_SHARDS)
+        until_shares("a has 2, b has 2, c has 2")
+        a.kill()
+        until_shares("b has 3, c has 3")
+        time.sleep(2)  # The nodes exchange their accounts before the clocks move.
+        for clock in clocks:
+            clock.move_clock(200)
+        a.start()
+        a.spawn(*SIX_SHARDS)
+        until_shares("a has 2, b has 2, c has 2")
+        page.visit(c)
+        page.until_says(".close h3", "a took over")
+        with self.subTest("the crash is in view"):
+            self.assertIn("took over from a", "".join(box["title"] for box in page.boxes(CROSS)))
+        with self.subTest("the outage"):
+            mesh.kill("a b")
+            page.until_says("h1", "6 of 6 shards have no owner|no node leads")
+            page.choose("Show the last", "minute")
+            page.until_says(".close h3", "no leader")
+            now = page.boxes(f"{OVERVIEW} svg")[0]["right"]
+            open_bands = [box["title"] for box in page.boxes(BAND) if box["right"] > now - 1]
+            self.assertRegex(open_bands[0], "shards? without an owner for ")
+            until(lambda: all(box["right"] < now - 1 for box in page.boxes(f"{OVERVIEW} .leads")), "no host owns one")
+
+    def test_a_large_set_does_not_push_its_own_past_out(self):
+        page = self.page
+        a, = self.mesh("a", http=True)
+        for starts in range(1, 4):
+            stream = a.stream("/lead/orders?shards=200")
+            until(lambda: len(stream.named("granted")) == 200, "a owns all shards")
+            if starts < 3:
+                stream.close()
+                until(lambda: not any(a.status()["shard_sets"][0]["owners"]), "the shards are free")
+        page.visit(a)
+        page.until_says(".close header", "3 of 3")
+        self.assertEqual([box["title"] for box in page.boxes(f"{OVERVIEW} .leads")], 3 * ["a owned 200 shards"])
+
+
+if __name__ == "__main__":
+    harness.main()
