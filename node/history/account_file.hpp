@@ -61,6 +61,9 @@ public:
     // The newest first. A full file has more than `max_accounts` until it is trimmed.
     [[nodiscard]] std::vector<protocol::Account> all() { return newest(INT64_MAX); }
     [[nodiscard]] std::vector<protocol::Account> newest(std::size_t count);  // The ones that came last.
+    // The same, with all accounts that tell of their changes or of later ones. A node that was away gives its account
+    // long after the others, and that account alone takes its whole absence for the time without a leader.
+    [[nodiscard]] std::vector<protocol::Account> newest_changes(std::size_t count);
 
     // Of each node, the accounts of the last two leaderships that ended before this term, and of its last replacement.
     [[nodiscard]] std::vector<protocol::Account> last_before(const protocol::ElectionName& election,

@@ -26,6 +26,13 @@ std::optional<Cause> wish_of(Reason reason) {
     }
 }
 
+// A leader names the reason for which the one before it has let go. If this node has missed a term, as while it was
+// down, that may be another leader than the one that this node knew last.
+Reason reason_for_end_of(Term term, const Announcement& said) {
+    const bool has_missed_term = said.leader_id != nobody && term_of(said.token).value > term.value + 1;
+    return has_missed_term ? Reason::unknown : said.reason;
+}
+
 }  // namespace
 
 // A leader whose work is paused, or that is to be no voter any more, makes room as if it were drained.
@@ -51,7 +58,7 @@ void Recorder::lose(Time now, const Announcement& said, Track& track) {
     account.overrun = track.overrun;
     add_own_part(now, track, account);
     if (!track.worker.empty()) return lose_worker(now, said, track);
-    const auto wish = this->wish(said.reason, track);
+    const auto wish = this->wish(reason_for_end_of(track.term, said), track);
     if (wish == Cause::session_ended && track.leader == setup_.self && track.session_end) {
         account.session_end = track.session_end->cause;
         account.session_silence = now - track.session_end->last_sign;
@@ -145,7 +152,7 @@ void Recorder::find(Time now, const Announce& announce, Track& track) {
     }
     // A node names the reason that the last leader gave it. Workers hear each other only through the voters.
     if (track.worker.empty() && account.leader_worker.empty() && account.cause != Cause::work_paused)
-        account.cause = wish(said.reason, track).value_or(account.cause);
+        account.cause = wish(reason_for_end_of(track.term, said), track).value_or(account.cause);
     add_own_part(now, track, account);
     const auto campaign = std::find_if(track.campaigns.begin(), track.campaigns.end(), [&](const Campaign& each) {
         return each.candidate == account.leader && each.term == account.term();

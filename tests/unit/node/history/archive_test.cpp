@@ -101,6 +101,30 @@ TEST_F(AnArchive, ShowsALongHistoryAtMostTenTimesASecond) {
     EXPECT_EQ(alpha.shown.newest().at(0).cause, Cause::drain);
 }
 
+TEST_F(AnArchive, TellsALateAccountWithTheEarlierOnesHoweverManyCameBetween) {
+    Account failover = account(Cause::silent);
+    failover.unix_ms = time_of_day_ms() - 12'000;
+    failover.gap = 2s;
+    Account handover{.previous = second_node, .previous_term = {5}, .leader = first_node, .token = {6001}};
+    handover.cause = Cause::stepdown;
+    alpha.archive.add({failover, handover});
+    std::vector<Account> locks(700, account(Cause::session_ended));
+    for (std::size_t lock = 0; lock < locks.size(); ++lock)
+        locks[lock].election = *protocol::ElectionName::parse("lock" + std::to_string(lock));
+    alpha.archive.add(locks);
+
+    Account late = account(Cause::silent);  // bravo has missed the term between.
+    late.leader = first_node;
+    late.token = handover.token;
+    late.gap = 13s;
+    bravo.archive.add({late});
+    alpha.archive.ask_for_client(now, {}, {second_node});
+    exchange();
+    (void)alpha.archive.keep_deadlines(now);
+    ASSERT_EQ(alpha.shown.losses()->size(), 1U);
+    EXPECT_EQ(alpha.shown.losses()->front().gap, protocol::Duration{2s});
+}
+
 TEST_F(AnArchive, IsCompletedByWhatTheOthersKnow) {
     alpha.archive.add({account(Cause::silent)});
     bravo.archive.add({account(Cause::ended)});

@@ -43,6 +43,33 @@ TEST(Telling, TakesTheWordOfTheLostLeaderBeforeThatOfTheOthers) {
     EXPECT_EQ(changes[1].cause, Cause::out_of_memory);
 }
 
+Account with_gap(Account account, Duration gap) {
+    account.cause = Cause::silent;
+    account.gap = gap;
+    return account;
+}
+
+TEST(Telling, DoesNotCountTheTimeInWhichTheWinnerWasCutOff) {
+    const Account witness = with_gap(account(node_c, node_a, 4, node_b, 5), 2s);
+    for (const std::uint64_t last_known : {3U, 4U}) {
+        Account winner = with_gap(account(node_b, node_a, last_known, node_b, 5), 13s);
+        winner.detection = 12s;
+        const Change change = tell(setup(), {winner, witness}).at(0);
+        EXPECT_EQ(change.gap, Duration{2s});
+        EXPECT_EQ(change.detection, std::nullopt);
+    }
+}
+
+TEST(Telling, DoesNotTakeThePauseOfANodeForTheGap) {
+    Account frozen = with_gap(account(node_a, node_a, 4, node_b, 5), 9s);
+    frozen.cause = frozen.own = Cause::stopped;
+    frozen.own_span = 9s;
+    frozen.unix_ms += 7000;
+    EXPECT_EQ(tell(setup(), {frozen}).at(0).sentence,
+              "b took over from a: a signal had stopped the daemon of a for 9 s");
+    EXPECT_EQ(tell(setup(), {frozen, with_gap(account(node_c, node_a, 4, node_b, 5), 2s)}).at(0).gap, Duration{2s});
+}
+
 TEST(Telling, KeepsTheOrderOfTheTermsWhateverTheTimesOfDay) {
     Account late = account(node_b, node_a, 4, node_b, 5);
     late.unix_ms = 9'000'000;
