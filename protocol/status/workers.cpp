@@ -4,6 +4,8 @@
 #include <map>
 #include <tuple>
 
+#include "protocol/workers/names.hpp"
+
 namespace bellwether::protocol {
 
 namespace {
@@ -86,8 +88,7 @@ std::vector<std::string> hindered_workers(const Status& status, const ElectionSt
 }
 
 bool hears_worker(const WorkersStatus& workers, std::string_view name) {
-    return std::ranges::any_of(workers.names,
-                               [&](std::string_view listed) { return listed.substr(0, listed.find('~')) == name; });
+    return std::ranges::count(workers.names, name, without_suffix) > 0;
 }
 
 void add_obstacle(WorkersStatus& workers, const WorkerObstacle& obstacle, const std::string& worker) {

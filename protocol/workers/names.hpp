@@ -26,4 +26,6 @@ namespace bellwether::protocol {
     return text;
 }
 
+[[nodiscard]] inline std::string_view without_suffix(std::string_view name) { return name.substr(0, name.find('~')); }
+
 }  // namespace bellwether::protocol

@@ -1,6 +1,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "protocol/base/wording.hpp"
 #include "protocol/findings/losses.hpp"
 #include "tests/unit/protocol/status/seen_mesh.hpp"
 
@@ -91,6 +92,53 @@ TEST(RecentLosses, OfOneHostNameWhatHasNoLeaderApart) {
     EXPECT_EQ(losses[1].sentence, service.sentence);
 }
 
+// bravo has taken over from charlie, which crashed at `lost_ms`.
+Change crash_in(const std::string& election, Duration gap, std::uint64_t lost_ms = 100'000) {
+    Change change{.election = *ElectionName::parse(election),
+                  .leader = "bravo",
+                  .previous = "charlie",
+                  .unix_ms = lost_ms + static_cast<std::uint64_t>(gap / 1ms),
+                  .cause = Cause::crashed,
+                  .gap = gap};
+    change.sentence = "bravo took over from charlie after " + text(gap) + " without a leader: it crashed";
+    return change;
+}
+
+Status with_services(const std::vector<std::string>& names) {
+    Status status = seen_mesh();
+    for (const std::string& name : names)
+        status.elections.push_back({.name = *ElectionName::parse(name), .leader = {2}, .service = Service::wanted});
+    return status;
+}
+
+TEST(RecentLosses, GiveTheWaitForTheNextCallOfAJobOrLockAsNoOutage) {
+    Status status = with_services({"web"});
+    status.elections.push_back({.name = *ElectionName::parse("backups"), .leader = {2}});
+    status.jobs.push_back({.election = status.elections.back().name});
+    status.elections.push_back({.name = *ElectionName::parse("held"), .leader = {2}, .is_lock = true});
+    status.elections.push_back({.name = *ElectionName::parse("free"), .candidate = Candidacy::session});
+    add_losses(status, {crash_in("backups", 40s), crash_in("held", 20s), crash_in("free", 1s), crash_in("web", 2s)},
+               200'000);
+    ASSERT_EQ(status.losses.size(), 2U);
+    EXPECT_EQ(status.losses[0].elections.size(), 3U);
+    EXPECT_EQ(status.losses[0].sentence, "bravo took over from charlie: it crashed");
+    EXPECT_EQ(status.losses[0].gap, 0s);
+    EXPECT_EQ(status.losses[1].sentence, "bravo took over from charlie after 2 s without a leader: it crashed");
+}
+
+TEST(RecentLosses, OfOneHostNameALongOutageAndAnEarlierCrashApart) {
+    Status status = with_services({"slow", "quick", "also-quick", "earlier"});
+    add_losses(
+        status,
+        {crash_in("slow", 40s), crash_in("quick", 1s), crash_in("also-quick", 1s), crash_in("earlier", 1s, 40'000)},
+        200'000);
+    ASSERT_EQ(status.losses.size(), 3U);
+    EXPECT_EQ(status.losses[0].gap, 40s);
+    EXPECT_EQ(status.losses[1].elections.size(), 2U);
+    EXPECT_EQ(status.losses[1].gap, 1s);
+    EXPECT_EQ(status.losses[2].ago, 160s);
+}
+
 TEST(RecentLosses, AreKeptForEachElectionHoweverManyFollow) {
     const auto failure = [](const char* election, std::uint64_t term) {
         return Change{.election = *ElectionName::parse(election),
@@ -176,6 +224,14 @@ TEST_F(FailingShards, StayTheSameFindingWhileTheirProcessesPauseAndRetry) {
     of(7).required = false;
     EXPECT_EQ(codes_found(after(10s)), "warning job_failed");
     EXPECT_EQ(codes_found(after(1min)), "warning service_gone, warning job_failed") << "no process has come back";
+}
+
+TEST_F(FailingShards, FailOnOneWorkerThoughItRestartsEachTime) {
+    fail(0, "w1", "w1~05aa");
+    fail(0, "w1~05aa", "w1");
+    fail(0, "w1", "w1~77b0");
+    EXPECT_EQ(codes_found(after(100ms)), "critical job_failed");
+    EXPECT_THAT(findings(after(100ms))[0].sentence, ::testing::EndsWith("it failed only there"));
 }
 
 TEST_F(FailingShards, AreCriticalNoMoreOnceARunOutlastsThoseThatFailed) {
