@@ -56,23 +56,22 @@ bool end(int fd) {
 
 std::string prefix_of(Strangers strangers) { return strangers == Strangers::processes ? "local_" : ""; }
 
-bool was_refused_by_us(const MonitorEvent& failure) {
-    return failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL && failure.value == greeting_refused;
-}
-
-// Local clients may connect only to check whether the daemon is running, which is not worth a report.
-bool matters(const MonitorEvent& failure, Strangers strangers) {
-    return strangers == Strangers::hosts || failure.what != ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL ||
-           was_refused_by_us(failure);
-}
-
+// "" if the other side has done nothing wrong. A peer gives up its handshakes while this daemon stands still or a link
+// is broken, and a probe only checks whether the daemon runs. A peer may also have another key or mode.
 std::string fault_of(const MonitorEvent& failure, Strangers strangers) {
-    if (failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL && failure.value == ZMQ_PROTOCOL_ERROR_ZMTP_CRYPTOGRAPHIC)
-        return "a client connected whose handshake the key of this node cannot decrypt";
-    const std::string fault = was_refused_by_us(failure)
-                                  ? "a client connected that claims a reserved routing id, or does not speak ZMTP 3"
-                                  : "a client connected that does not speak the protocol of this port";
-    return strangers == Strangers::hosts ? fault + ". " + where_to_subscribe : fault;
+    const auto is = [&](int what, std::uint32_t value) { return failure.what == what && failure.value == value; };
+    const bool may_be_peer = strangers == Strangers::hosts;
+    const std::string advice = may_be_peer ? std::string{". "} + where_to_subscribe : "";
+    if (is(ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL, greeting_refused))
+        return "a client connected that claims a reserved routing id, or does not speak ZMTP 3" + advice;
+    if (may_be_peer && is(ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL, greeting_rejected))
+        return "a daemon or a program hung up after the greeting of this node" + advice;
+    if (failure.what == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL) return "";
+    if (may_be_peer && is(ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL, ZMQ_PROTOCOL_ERROR_ZMTP_MECHANISM_MISMATCH))
+        return "a daemon with another security.mode, or a program, has connected" + advice;
+    if (is(ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL, ZMQ_PROTOCOL_ERROR_ZMTP_CRYPTOGRAPHIC))
+        return "a daemon or a program connected whose handshake the key of this node cannot decrypt";
+    return "a client connected that does not speak the protocol of this port" + advice;
 }
 
 }  // namespace
@@ -265,8 +264,11 @@ void ConnectionLimiter::drain(Listener& listener) {
     while (const auto event = listener.monitor.next()) {
         const int fd = static_cast<int>(event->value);
         if (is_handshake_failure(*event)) {
-            if (!matters(*event, strangers_)) continue;
-            refusals_.report(handshakes_refused_, "listener for " + listener.what, fault_of(*event, strangers_));
+            if (event->what == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH) {
+                refusals_.count(handshakes_refused_);  // The ZapHandler has logged the key and the address.
+            } else if (const std::string fault = fault_of(*event, strangers_); !fault.empty()) {
+                refusals_.report(handshakes_refused_, "listener for " + listener.what, fault);
+            }
         } else if (event->what == ZMQ_EVENT_LISTENING) {
             limit_reads_of_listener(fd, listener.allowance.reads);
         } else {

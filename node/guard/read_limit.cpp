@@ -127,6 +127,11 @@ public:
         return true;
     }
 
+    [[nodiscard]] bool has_answered_greeting() const {
+        const Begun* begun = greeting_.load();
+        return begun != nullptr && begun->size() > signature_bytes;
+    }
+
     // libzmq will search all subscriptions for this client's.
     void take_end() { note(at_once_); }
 
@@ -269,6 +274,10 @@ ssize_t receive_watched(int fd, void* to, std::size_t size, int flags) {
     const ssize_t got = ::recvfrom(fd, to, std::min(size, reads->room(now)), flags, nullptr, nullptr);
     if (got < 0 && errno == EAGAIN) return got;
     if (got <= 0) reads->take_end();
+    if ((got == 0 || (got < 0 && errno == ECONNRESET)) && reads->has_answered_greeting()) {
+        errno = greeting_rejected;
+        return -1;
+    }
     if (got <= 0 || reads->take(to, static_cast<std::size_t>(got), now)) return got;
     errno = greeting_refused;
     return -1;

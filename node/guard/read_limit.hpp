@@ -22,6 +22,9 @@ inline constexpr std::size_t max_descriptors = 65'536;
 // The error of recv() for a refused greeting. No connection fails with it otherwise, and libzmq reports it to the
 // monitor of the socket.
 inline constexpr int greeting_refused = EBADMSG;
+// Likewise, if the other side has begun to read our greeting, and has hung up before the end of its own. It does that
+// if it has another type of socket or another mechanism.
+inline constexpr int greeting_rejected = ENOMSG;
 
 struct ReadLimits {
     // The bytes of one connection that nothing accounts for yet. Above this limit the connection is full and nothing is

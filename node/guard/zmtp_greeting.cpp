@@ -10,7 +10,6 @@ namespace {
 
 using namespace std::string_view_literals;
 
-constexpr std::size_t signature_bytes = 10;
 constexpr std::size_t greeting_bytes = 64;
 constexpr std::size_t max_ready_bytes = 1024;
 constexpr std::uint64_t first_version_with_mechanisms = 3;

@@ -17,6 +17,9 @@ enum class Greeting : std::uint8_t {
     refused,  // It claims a reserved routing id, or could do so in a way that is not checked here.
 };
 
+// Each side sends this many bytes at once, and the rest only after it has read those of the other side.
+inline constexpr std::size_t signature_bytes = 10;
+
 // After this many bytes no greeting is incomplete.
 inline constexpr std::size_t max_greeting_bytes = 64 + 9 + 1024;
 

@@ -104,7 +104,7 @@ class DefaultLog(harness.TestCase):
         until_logs(a, r"warn jobs: [^\n]*the process that led through w has died")
         self.assertIn("process died", a.cli("history", "--election", "jobs").out)
         worker.kill()
-        until_logs(a, "warn a has lost the connection to the worker w", "warn the worker w has been silent for")
+        until_logs(a, "warn a has lost the connection to the worker w", "warn a has not heard the worker w for")
         self.check_words_and_order(a, worker)
 
     def test_all_voters_warn_of_an_exception_while_its_work_keeps_the_token(self):
@@ -273,6 +273,19 @@ class Mistakes(harness.TestCase):
             socket.connect(node.settings[port])
             socket.poll(500)
         return f"listener for {port}s" in node.log()
+
+    def test_a_voter_that_was_frozen_blames_no_program_and_gives_no_false_gap(self):
+        for keys in False, True:
+            a, _, _ = mesh = self.mesh(lease=1, keys=keys)
+            a.pause()
+            until(lambda: all("takes connections and does not answer" in node.log() for node in mesh if node != a),
+                  "the others give up a handshake")
+            a.resume()
+            until_logs(a, r"b took over from a with token \d+: a signal had stopped")
+            mesh.until_linked()
+            self.assertNotIn("listener for", a.log())
+            self.assertEqual(a.status()["counters"]["handshakes_refused"], 0)
+            mesh.stop()
 
     def test_one_node_that_is_left_of_three_says_how_to_begin_anew(self):
         a, _, _ = mesh = self.mesh(lease=2, judged=False)
