@@ -3,15 +3,19 @@
 #include <netinet/in.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <fstream>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
+#include <vector>
 
 #include <fmt/format.h>
 
 #include "node/config/socket_address.hpp"
+#include "node/exit_status.hpp"
+#include "protocol/base/operand.hpp"
 #include "protocol/base/run_directory.hpp"
 
 namespace bellwether::node {
@@ -36,6 +40,25 @@ heartbeat = "tcp://127.0.0.1:{}"
 vote = "tcp://127.0.0.1:{}"
 )";
 
+std::filesystem::path usual_base(const Surroundings& surroundings) { return protocol::dev_base(surroundings.uid); }
+
+// This node always leads, so a program must not find it where it looks for another daemon.
+std::filesystem::path make_own_run_base(const Surroundings& surroundings, const std::filesystem::path& named) {
+    namespace fs = std::filesystem;
+    fs::path base = run_base_of({.state = {}, .run = named}, surroundings);
+    const fs::path real = fs::weakly_canonical(base);
+    const auto signs = protocol::signs_of_real_mesh(surroundings.uid, surroundings.xdg_runtime_dir);
+    std::vector<fs::path> searched{signs.begin(), signs.end()};
+    searched.push_back(usual_base(surroundings));
+    for (const fs::path& place : searched) {
+        if (std::mismatch(place.begin(), place.end(), real.begin(), real.end()).first != place.end()) continue;
+        throw WrongCall(fmt::format("programs look for another daemon in {}: give --dev a --run-dir outside of that",
+                                    place.string()));
+    }
+    fs::create_directories(base);
+    return base;
+}
+
 }  // namespace
 
 // The socket is bound without SO_REUSEADDR, which fails if any other socket has the port. It gets the option
@@ -54,11 +77,12 @@ DevNode::HeldPort DevNode::hold_free_port() {
         fmt::format("--dev needs two free ports from {} to {} on 127.0.0.1", first_dev_port, last_dev_port));
 }
 
-DevNode::DevNode(const Surroundings& surroundings)
+DevNode::DevNode(const Surroundings& surroundings, const std::filesystem::path& run_dir)
     : surroundings_{surroundings},
-      base_{protocol::dev_base(surroundings.uid)},
+      run_base_{run_dir.empty() ? usual_base(surroundings) / "run" : make_own_run_base(surroundings, run_dir)},
+      base_{run_dir.empty() ? usual_base(surroundings) : run_base_ / "dev-files"},
       is_first_start_{claim_private_directory(base_, surroundings.uid, "remove it")},
-      lock_{base_, "a node runs with --dev already:"},
+      lock_{base_, "a node runs with --dev already, so give this one a --run-dir of its own:"},
       heartbeat_{hold_free_port()},
       vote_{hold_free_port()} {
     std::ofstream file{config()};
@@ -66,20 +90,25 @@ DevNode::DevNode(const Surroundings& surroundings)
     if (!file) throw std::system_error(errno, std::generic_category(), "cannot write " + config().string());
 }
 
-std::string DevNode::welcome() const {
-    std::string text = "This is one node for development; it knows no other host. Ctrl-C stops it.\n";
-    std::string first_step;
+std::string DevNode::why_hidden() const {
+    if (base_ != usual_base(surroundings_)) return "Programs find it only with the variable below.\n";
     for (const std::string& sign : protocol::signs_of_real_mesh(surroundings_.uid, surroundings_.xdg_runtime_dir)) {
         if (std::error_code error; !std::filesystem::exists(sign, error) && !error) continue;
-        text += fmt::format(
+        return fmt::format(
             "Programs do not find it by themselves, because {} belongs to a real mesh. Set the variable below, or "
-            "remove "
-            "that if the mesh is gone for good.\n",
+            "remove that if the mesh is gone for good.\n",
             sign);
-        first_step = fmt::format("  export BELLWETHER_RUN_DIR={}\n", bases().run.string());
-        break;
     }
-    return text + "Try in other terminals. Start `run` in two of them, and then stop the first:\n\n" + first_step +
+    return "";
+}
+
+std::string DevNode::welcome() const {
+    const std::string text = "This is one node for development; it knows no other host. Ctrl-C stops it.\n";
+    const std::string why_hidden = this->why_hidden();
+    const std::string first_step =
+        why_hidden.empty() ? "" : fmt::format("  export BELLWETHER_RUN_DIR={}\n", protocol::path_for_shell(run_base_));
+    return text + why_hidden + "Try in other terminals. Start `run` in two of them, and then stop the first:\n\n" +
+           first_step +
            "  bellwether run --election jobs -- sh -c 'echo leading; sleep 600'\n"
            "  bellwether status\n\n";
 }

@@ -80,14 +80,31 @@ class Help(harness.TestCase):
         self.assertIn("handover_timeout", node.cli(*run, "--grace", "5s", "--", "true", status=125).err)
 
 
+class Variables(harness.TestCase):
+    def test_a_wrong_value_is_refused_with_the_name_of_its_variable(self):
+        """From version 2.4 on, CLI11 ignores such a value."""
+        def start(variable, *options):
+            return harness.run("env", variable, "bellwetherd", self.folder() / "missing.toml", *options, status=2).err
+
+        self.assertIn('BELLWETHERD_TOKENS_ABOVE: "48,003" is no whole number', start("BELLWETHERD_TOKENS_ABOVE=48,003"))
+        self.assertIn("no usable token", start("BELLWETHERD_TOKENS_ABOVE=-1"))
+        for name in "BELLWETHERD_ADOPT_VOTERS", "BELLWETHERD_AUTO_RELOAD":
+            self.assertIn(f'{name}: "ture" is neither true nor false', start(f"{name}=ture"))
+            for value in "true", "0", "":
+                self.assertIn("missing.toml", start(f"{name}={value}"))
+        self.assertIn("missing.toml", start("BELLWETHERD_TOKENS_ABOVE=48,003", "--tokens-above", "48003"))
+
+
 class DevNode(harness.TestCase):
     def test_it_stays_apart_from_a_real_mesh(self):
         user = NewUser(self)
         mesh = self.mesh("a", start=False, judged=False)
         dev = user.start_dev_node()
         self.assertEqual(list(user.home.iterdir()), [])
-        self.assertIn("already", user.run("bellwetherd", "--dev", status=1).err)
-        for words in ([mesh["a"].file], ["--node", "a"], ["--state-dir", user.home], ["--run-dir", user.home]):
+        self.assertIn("a --run-dir of its own", user.run("bellwetherd", "--dev", status=1).err)
+        for place in (f"/tmp/bellwether-{user.uid}", "/run/bellwether/", user.dev_base / "run"):
+            self.assertIn("outside", user.run("bellwetherd", "--dev", "--run-dir", place, status=2).err)
+        for words in ([mesh["a"].file], ["--node", "a"], ["--state-dir", user.home]):
             self.assertIn("leave out", user.run("bellwetherd", "--dev", *words, status=2).err)
         self.assertIn("--dev", user.run("bellwetherd", status=2).err)
 
@@ -100,6 +117,30 @@ class DevNode(harness.TestCase):
         dev.stop(signal.SIGKILL)
         advice = re.search(r"export .*", user.start_dev_node().output())[0]
         self.assertEqual(user.run("sh", "-c", f"{advice}; bellwether leader --wait 30s").text, "dev")
+
+    def test_several_run_side_by_side_and_each_program_reaches_its_own(self):
+        def in_terminal_of(node, command):
+            advice = re.search(r"export .*", node.output())[0]
+            return user.run("sh", "-c", f"cd /; {advice}; {command}").out
+
+        user = NewUser(self)
+        first = user.start_dev_node()
+        holder = user.spawn("bellwether", "run", "--election", "db", "--lock", "--", "sh", "-c", "echo held; sleep 600")
+        holder.until_says("held")
+        others = [user.spawn("bellwetherd", "--dev", "--run-dir", name) for name in ("one", "it's two")]
+        take_lock = "bellwether run --election db --lock -- printenv BELLWETHER_TOKEN"
+        for node in others:
+            node.until_says("role=leader")
+            self.assertEqual(in_terminal_of(node, take_lock), "1001\n")
+        self.assertIn("already", user.run("bellwetherd", "--dev", "--run-dir", "one", status=1).err)
+        self.assertIsNone(holder.poll())
+
+        others[0].stop(signal.SIGKILL)
+        again = user.spawn("bellwetherd", "--dev", "--run-dir", "one")
+        again.until_says("role=leader")
+        self.assertGreater(int(in_terminal_of(again, take_lock)), 1001)
+        first.stop()
+        user.run("bellwether", "is-leader", status=4)
 
     def test_it_skips_the_quarantine_only_in_a_new_directory(self):
         def milliseconds_until_it_led():
