@@ -105,6 +105,11 @@ class OwnFaults(_Page):
         self.assertRegex(report, r"(?s)leads .*after the kill.*The leader was killed.*The next one led after")
         self.shell(self.MESH.format("status"))  # All nodes run again.
 
+    def test_the_script_fails_if_its_kills_hit_no_daemon(self):
+        report = self.shell(self.SCRIPT.replace("kill -KILL", "kill -0"), status=3)
+        self.assertIn('MISSED 3 times: "kill alpha" ended no daemon', report)
+        self.assertNotIn("was killed", report)
+
     def test_ctrl_c_leaves_no_node_dead(self):
         script = harness.Process(["bash", "-c", self.SCRIPT.replace("sleep 2", "echo dead; sleep 600")],
                                  self.folder() / "log", cwd=self.home, env=self.env)

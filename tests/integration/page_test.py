@@ -70,12 +70,12 @@ def observed(folder):
         try:
             for node in nodes:
                 assert node.socket.poll(1000 * harness.PATIENCE), "the observer has not subscribed"
-            file.write("kill </script><script>document.title='owned'</script>\n")
+            file.write("cut </script><script>document.title='owned'</script>\n")
             for change in range(CHANGES + 1):
                 for node in nodes:
                     node.say(nodes[change % 2].name, 1000 * (change + 1), now() + 100_000_000)
                 time.sleep(0.11)
-                print("kill bravo" if change % 2 else "restart bravo", file=file, flush=True)
+                print("cut bravo" if change % 2 else "heal bravo", file=file, flush=True)
         finally:
             observer.terminate()
     assert observer.returncode == 0, observer.output()

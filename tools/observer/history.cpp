@@ -1,6 +1,7 @@
 #include "tools/observer/history.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <sstream>
 
 namespace bellwether::chaos {
@@ -9,6 +10,11 @@ using protocol::Announcement;
 using protocol::Time;
 
 namespace {
+
+// A script writes its mark before it sends the signal.
+constexpr std::chrono::seconds time_to_strike{1};
+// A daemon that runs repeats its announcements at least once a second.
+constexpr std::chrono::seconds longest_silence{2};
 
 bool is_believable(const Announcement& announcement, Time received) {
     return announcement.is_leader && announcement.valid_until && received < *announcement.valid_until;
@@ -23,7 +29,14 @@ bool continues(const Believed& open, const Announcement& announcement, Time rece
 
 bool Mark::silences() const { return verb == "kill" || verb == "term" || verb == "stop" || verb == "cut"; }
 
+bool Mark::ends_daemon() const { return verb == "kill" || verb == "term"; }
+
 bool Mark::disturbs() const { return verb == "pause" || verb == "blackout"; }
+
+bool Late::delays(Time at) const {
+    constexpr std::chrono::milliseconds time_to_catch_up{5};
+    return begin < at && at <= end + time_to_catch_up;
+}
 
 void History::hear(Time received, const Announcement& announcement) {
     Source& source = sources_[{announcement.election, announcement.node}];
@@ -31,6 +44,8 @@ void History::hear(Time received, const Announcement& announcement) {
     if (source.newest && order < *source.newest) return;
     source.newest = order;
     ++announcements_;
+    Life& life = lives_.try_emplace({announcement.node, announcement.incarnation}, Life{received, {}}).first->second;
+    life.last = std::max(life.last, std::min(received, announcement.clock));  // It may have waited in a queue.
     follow_belief(source, received, announcement);
     follow_leader(source, received, announcement);
 }
@@ -72,6 +87,38 @@ void History::mark(Time at, const std::string& line) {
     Mark mark{.at = at, .verb = {}, .node = {}};
     words >> mark.verb >> mark.node;
     if (!mark.verb.empty()) marks_.push_back(std::move(mark));
+}
+
+// A worker that has just joined may be killed before it is heard.
+bool History::is_known(const std::string& node) const {
+    return node.empty() || std::ranges::any_of(lives_, [&](const auto& life) { return life.first.first == node; }) ||
+           std::ranges::any_of(marks_, [&](const Mark& mark) { return mark.verb == "join" && mark.node == node; });
+}
+
+// A signal may take long, and so may a shutdown. So the daemon must run on until the end of the run or, after a kill,
+// until the script takes it for dead: that is its next mark for that node.
+bool History::has_outlived(const Mark& mark, const std::string& node, const Life& life, Time end) const {
+    if (life.first > mark.at || life.last <= mark.at + time_to_strike) return false;
+    // If the observer has read the mark late, it may have heard the next incarnation before.
+    const auto hides_order = [&](const Late& late) { return late.delays(life.first) && late.delays(mark.at); };
+    if (std::ranges::any_of(lates_, hides_order)) return false;
+    const auto is_outlived = [&](const Mark& later) {
+        return (later.node.empty() || later.node == node) && mark.at < later.at && later.at < life.last;
+    };
+    return end < life.last + longest_silence || (mark.verb == "kill" && std::ranges::any_of(marks_, is_outlived));
+}
+
+void History::close(Time end) {
+    std::vector<Mark> hits;
+    for (const Mark& mark : marks_) {
+        const auto is_spared = [&](const auto& entry) {
+            const std::string& node = entry.first.first;
+            return (mark.node.empty() || mark.node == node) && has_outlived(mark, node, entry.second, end);
+        };
+        const bool has_missed = mark.ends_daemon() && (!is_known(mark.node) || std::ranges::any_of(lives_, is_spared));
+        (has_missed ? misses_ : hits).push_back(mark);
+    }
+    marks_ = std::move(hits);
 }
 
 std::vector<Believed> History::believed() const {

@@ -45,6 +45,8 @@ struct Mark {
 
     // True if the node does not answer afterwards: kill, term, stop, cut.
     [[nodiscard]] bool silences() const;
+    // True for kill and term.
+    [[nodiscard]] bool ends_daemon() const;
     // True for a short fault, which a leader may survive: pause, blackout.
     [[nodiscard]] bool disturbs() const;
     friend bool operator==(const Mark&, const Mark&) = default;
@@ -54,6 +56,10 @@ struct Mark {
 struct Late {
     protocol::Time begin;
     protocol::Time end;
+
+    // Whether the observer may have noticed late what it has noted for this moment. That it did not run a moment before
+    // changes no measurement.
+    [[nodiscard]] bool delays(protocol::Time at) const;
 };
 
 class History {
@@ -62,12 +68,15 @@ public:
     // Adds the mark "VERB NODE". An empty line is ignored.
     void mark(protocol::Time at, const std::string& line);
     void late(protocol::Time begin, protocol::Time end) { lates_.push_back({begin, end}); }
+    // Call this at the end of the run. A kill or term that has hit no daemon moves from marks() to misses().
+    void close(protocol::Time end);
 
     // Sorted by `begin`. Deadlines may lie in the future.
     [[nodiscard]] std::vector<Believed> believed() const;
     [[nodiscard]] protocol::Time last_begin() const { return last_begin_; }  // Of the last of believed().
     [[nodiscard]] const std::vector<Told>& told() const { return told_; }
     [[nodiscard]] const std::vector<Mark>& marks() const { return marks_; }
+    [[nodiscard]] const std::vector<Mark>& misses() const { return misses_; }
     [[nodiscard]] const std::vector<Late>& lates() const { return lates_; }
     [[nodiscard]] std::size_t announcements() const { return announcements_; }
 
@@ -79,13 +88,23 @@ private:
         std::string leader;
         protocol::Token token{};
     };
+    // When one incarnation of a daemon was heard first and last.
+    struct Life {
+        protocol::Time first;
+        protocol::Time last;
+    };
+    [[nodiscard]] bool is_known(const std::string& node) const;
+    [[nodiscard]] bool has_outlived(const Mark& mark, const std::string& node, const Life& life,
+                                    protocol::Time end) const;
     void follow_belief(Source& source, protocol::Time received, const protocol::Announcement& announcement);
     void follow_leader(Source& source, protocol::Time received, const protocol::Announcement& announcement);
 
     std::map<std::pair<protocol::ElectionName, std::string>, Source> sources_;
+    std::map<std::pair<std::string, protocol::Incarnation>, Life> lives_;
     std::vector<Believed> closed_;
     std::vector<Told> told_;
     std::vector<Mark> marks_;
+    std::vector<Mark> misses_;
     std::vector<Late> lates_;
     protocol::Time last_begin_{};
     std::size_t announcements_{};

@@ -27,6 +27,7 @@ public:
     void run(protocol::Time deadline, MarkSource& marks, Stopped stopped) {
         while (round(deadline, marks) && !stopped()) {
         }
+        history_.close(last_round_);
     }
 
     [[nodiscard]] const History& history() const { return history_; }

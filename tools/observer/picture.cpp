@@ -152,13 +152,14 @@ ordered_json election_of(const ElectionReport& report, const Observation& seen, 
             {"changes", changes_of(report, seen.history, at)}};
 }
 
-std::string title_of(const Report& report) {
+std::string title_of(const Observation& seen) {
+    const Report& report = seen.report;
     if (report.elections.empty()) return "No node led";
     for (const ElectionReport& each : report.elections) {
         if (!each.overlaps.empty()) return "Two leaders at once, for " + text(each.overlaps[0].length);
         if (!each.token_faults.empty()) return "A token went back";
     }
-    return "Never two leaders, and tokens only grew";
+    return seen.history.misses().empty() ? "Never two leaders, and tokens only grew" : "A kill has hit no daemon";
 }
 
 }  // namespace
@@ -169,8 +170,9 @@ ordered_json drawing_of(const Observation& seen) {
     for (const ElectionReport& each : seen.report.elections) {
         elections.push_back(election_of(each, seen, at));
     }
-    return {{"title", title_of(seen.report)},
-            {"verdict", seen.report.is_safe() && !seen.report.elections.empty() ? "good" : "bad"},
+    const bool is_good = seen.report.is_safe() && !seen.report.elections.empty() && seen.history.misses().empty();
+    return {{"title", title_of(seen)},
+            {"verdict", is_good ? "good" : "bad"},
             {"began_at", seen.began_at.time_since_epoch() / 1us},
             {"from", 0},
             {"until", at(seen.end)},

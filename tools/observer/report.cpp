@@ -12,17 +12,11 @@ using protocol::Time;
 
 namespace {
 
-// Whether the observer may have noticed late what it has noted for this moment. That it did not run a moment before
-// changes no measurement.
 bool was_late(const History& history, Time at) {
-    constexpr std::chrono::milliseconds time_to_catch_up{5};
-    return std::any_of(history.lates().begin(), history.lates().end(),
-                       [&](const Late& late) { return late.begin < at && at <= late.end + time_to_catch_up; });
+    return std::ranges::any_of(history.lates(), [&](const Late& late) { return late.delays(at); });
 }
 
 bool is_fault(const Mark& mark) { return mark.silences() || mark.disturbs(); }
-
-bool ends_daemon(const Mark& mark) { return mark.verb == "kill" || mark.verb == "term"; }
 
 bool concerns(const Mark& mark, const Believed& leader) { return mark.node.empty() || mark.node == leader.node; }
 
@@ -41,7 +35,7 @@ Gap gap_between(const Believed& before, const Believed& after, const Mark* last_
             .cause = {},
             .is_inexact = false};
     const bool follows_fault = last_fault != nullptr && !gap.is_lapse();
-    if (follows_fault && (ends_daemon(*last_fault) || !is_voluntary(after.reason))) gap.cause = *last_fault;
+    if (follows_fault && (last_fault->ends_daemon() || !is_voluntary(after.reason))) gap.cause = *last_fault;
     gap.is_inexact = was_late(history, gap.start()) || was_late(history, after.begin);
     return gap;
 }
@@ -51,7 +45,7 @@ bool has_survived(const Believed& leader, const Mark& fault, const History& hist
     const auto ends_fault_in_time = [&](const Mark& mark) {
         return concerns(mark, leader) && fault.at < mark.at && mark.at < leader.end;
     };
-    return !ends_daemon(fault) && std::ranges::any_of(history.marks(), ends_fault_in_time);
+    return !fault.ends_daemon() && std::ranges::any_of(history.marks(), ends_fault_in_time);
 }
 
 // In a hand-over or on a busy host, a leader has no deadline for a moment. A first fault still hits the leader then.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <map>
 #include <utility>
 #include <vector>
 
@@ -58,6 +59,17 @@ std::string fault_lines(const ElectionReport& report) {
 std::string verdict(const Report& report) {
     if (report.elections.empty()) return "  NO NODE LED: no announcement of a leader was heard\n";
     return report.is_safe() ? "  never two leaders, tokens only grew\n" : "  UNSAFE\n";
+}
+
+std::string miss_lines(const History& history) {
+    std::map<std::string, std::size_t> counts;
+    for (const Mark& mark : history.misses()) ++counts[mark.verb + (mark.node.empty() ? "" : ' ' + mark.node)];
+    std::string text;
+    for (const auto& [words, count] : counts) {
+        text += "  MISSED " + times(count) + ": \"" + words +
+                "\" ended no daemon; check the name of the node, and which process gets the signal\n";
+    }
+    return text;
 }
 
 // The JSON leaves inexact times out of its medians.
@@ -157,7 +169,7 @@ std::string short_summary(const History& history, const Report& report) {
     std::string text;
     for (const ElectionReport& election : report.elections) text += fault_lines(election);
     if (const std::string doubt = about_accuracy(history, report); !doubt.empty()) text += "  " + doubt + '\n';
-    return text + verdict(report);
+    return text + verdict(report) + miss_lines(history);
 }
 
 nlohmann::ordered_json to_json(const History& history, const Report& report, Time begin) {
@@ -165,6 +177,7 @@ nlohmann::ordered_json to_json(const History& history, const Report& report, Tim
     for (const ElectionReport& election : report.elections) elections.push_back(election_json(election, begin));
     return {{"announcements", history.announcements()},
             {"marks", history.marks().size()},
+            {"missed", history.misses().size()},
             {"observer_late", history.lates().size()},
             {"safe", report.is_safe()},
             {"elections", std::move(elections)}};

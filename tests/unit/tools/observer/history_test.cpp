@@ -19,6 +19,73 @@ TEST(History, AnAnnouncementIsBelievedFromItsReceiptUntilItsDeadline) {
     EXPECT_EQ(believed[0].end, at(150ms));
 }
 
+// One incarnation of the follower bravo, which is heard twice a second.
+void hear_bravo(History& history, protocol::Duration from, protocol::Duration until, std::uint64_t incarnation = 7) {
+    for (protocol::Duration time = from; time <= until; time += 500ms) {
+        protocol::Announcement announcement = follows("bravo", "alpha", 1000);
+        announcement.incarnation = {incarnation};
+        announcement.clock = at(time);
+        history.hear(at(time), announcement);
+    }
+}
+
+std::size_t misses_at(protocol::Duration end, History history) {
+    history.close(at(end));
+    return history.misses().size();
+}
+
+TEST(History, AKillHasMissedIfItsDaemonRunsOnOrIsNeverHeard) {
+    for (const char* line : {"kill bravo", "term bravo", "kill", "kill brave"}) {
+        History history;
+        hear_bravo(history, 0s, 5s);
+        history.mark(at(1s), line);
+        history.close(at(5s));
+        EXPECT_EQ(history.misses().size(), 1U) << line;
+        EXPECT_TRUE(history.marks().empty()) << line;
+    }
+}
+
+TEST(History, AKillHasMissedThoughALaterOneHits) {
+    History history;
+    hear_bravo(history, 0s, 6s);
+    history.mark(at(1s), "kill bravo");
+    history.mark(at(4s), "restart bravo");
+    history.mark(at(6s), "kill bravo");
+    history.close(at(20s));
+    ASSERT_EQ(history.misses().size(), 1U);
+    EXPECT_EQ(history.misses()[0].at, at(1s));
+}
+
+TEST(History, AKillHasNotMissedIfItIsSlowOrItsNodeIsDownAlready) {
+    History history;
+    hear_bravo(history, 0s, 4s);
+    history.mark(at(1s), "kill bravo");
+    history.mark(at(5s), "kill bravo");
+    history.mark(at(6s), "restart bravo");
+    hear_bravo(history, 6s, 10s, 8);
+    history.mark(at(7s), "join w1");
+    history.mark(at(7s), "kill w1");
+    EXPECT_EQ(misses_at(10s, history), 0U);
+}
+
+TEST(History, AKillHasNotMissedIfTheObserverHearsTheNextDaemonBeforeItReadsTheMark) {
+    History history;
+    hear_bravo(history, 0s, 1s);
+    history.late(at(1s), at(2s));
+    hear_bravo(history, 2s, 10s, 8);
+    history.mark(at(2001ms), "kill bravo");
+    EXPECT_EQ(misses_at(10s, history), 0U);
+}
+
+TEST(History, ATermHasNotMissedIfTheShutdownOutlastsTheNextMark) {
+    History history;
+    hear_bravo(history, 0s, 8s);
+    history.mark(at(1s), "term bravo");
+    history.mark(at(2s), "restart bravo");
+    hear_bravo(history, 9s, 15s, 8);
+    EXPECT_EQ(misses_at(15s, history), 0U);
+}
+
 TEST(History, ADeadlineThatMovesOnInTimeLeavesNoSeam) {
     History history;
     history.hear(at(0ms), leads("alpha", 1000, at(150ms)));
