@@ -4,8 +4,6 @@
 #include <map>
 #include <tuple>
 
-#include "protocol/workers/names.hpp"
-
 namespace bellwether::protocol {
 
 namespace {
@@ -88,7 +86,8 @@ std::vector<std::string> hindered_workers(const Status& status, const ElectionSt
 }
 
 bool hears_worker(const WorkersStatus& workers, std::string_view name) {
-    return std::ranges::count(workers.names, name, without_suffix) > 0;
+    return std::ranges::any_of(workers.names,
+                               [&](std::string_view listed) { return listed.substr(0, listed.find('~')) == name; });
 }
 
 void add_obstacle(WorkersStatus& workers, const WorkerObstacle& obstacle, const std::string& worker) {
