@@ -15,7 +15,7 @@
 
 #include "node/config/socket_address.hpp"
 #include "node/exit_status.hpp"
-#include "protocol/base/operand.hpp"
+#include "node/os/path_as_argument.hpp"
 #include "protocol/base/run_directory.hpp"
 
 namespace bellwether::node {
@@ -106,7 +106,7 @@ std::string DevNode::welcome() const {
     const std::string text = "This is one node for development; it knows no other host. Ctrl-C stops it.\n";
     const std::string why_hidden = this->why_hidden();
     const std::string first_step =
-        why_hidden.empty() ? "" : fmt::format("  export BELLWETHER_RUN_DIR={}\n", protocol::path_for_shell(run_base_));
+        why_hidden.empty() ? "" : fmt::format("  export BELLWETHER_RUN_DIR={}\n", path_as_argument(run_base_));
     return text + why_hidden + "Try in other terminals. Start `run` in two of them, and then stop the first:\n\n" +
            first_step +
            "  bellwether run --election jobs -- sh -c 'echo leading; sleep 600'\n"
