@@ -21,12 +21,12 @@ constexpr days monday{4};  // The first one after the start of the test.
 
 class SecondCalls : public WorkOnAHost {
 protected:
-    void sleep_until(int date, Duration time) {
+    void suspend_until(int date, Duration time) {
         mesh.suspend_all(TrueTime{} + monday + days{date} + time - mesh.now());
         mesh.elapse(3s);
     }
     std::string call_at(int date, Duration time, const Call& call = daily) {
-        sleep_until(date, time);
+        suspend_until(date, time);
         return mesh.end_of(mesh.call(host, call));
     }
     void run_on(std::initializer_list<int> nights, Duration time, const Call& call = daily) {
@@ -154,7 +154,7 @@ TEST_P(CallsThatCatchUp, StaySilentIfTheHostIsOnEarlyAfterAWeekend) {
         EXPECT_EQ(call_at(date, 10h), "done");
     }
     run_on({7}, 8h);
-    sleep_until(7, 8h + 30min);  // The nodes drop what they no longer need.
+    suspend_until(7, 8h + 30min);  // The nodes drop what they no longer need.
     EXPECT_EQ(call_at(7, 9h), "done");
     expect_silence();
 }
@@ -171,7 +171,7 @@ TEST_P(CallsThatCatchUp, LookLikeAChangeOfTheClocksOnlyOnTheFirstDay) {
 
 TEST_P(CallsThatCatchUp, StaySilentOnAHostThatJoinsAfterTheRun) {
     for (const int date : {0, 7, 14}) {
-        sleep_until(date, 4h);
+        suspend_until(date, 4h);
         EXPECT_EQ(mesh.end_of(mesh.call(1, weekly)), "ran");
     }
     EXPECT_EQ(call_at(16, 11h, weekly), "done");
