@@ -33,7 +33,7 @@ class Examples(harness.SteadyCase):
         a, service = self.a, self.service
         until(lambda: a.cli("forecast", status=None).status == 0, "any host may fail")
         before, after, _ = examples("drain")
-        self.assertRegex(a.cli("drain", "--help").out, r"to\sreboot\sa\svoter[^.]*docs/maintenance.md")
+        self.assertRegex(a.cli("drain", "--help").out, r"To\sreboot\sa\svoter[^.]*docs/maintenance.md")
         until(lambda: a.cli("status", "--wait", "1s", status=None).status == 0, "all voters are ready")
         a.run("sh", "-c", before)
         second = service.working(on=self.bravo, after=first)

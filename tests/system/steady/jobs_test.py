@@ -27,7 +27,7 @@ class FailedRuns(harness.SteadyCase):
         job.stop(signal.SIGKILL)
         job_of(a, "unknown")
         a.until_finding("last_run_failed")
-        self.assertEqual(a.run(*line(UNTIL_TOLD), env=NOON).text, "")
+        self.assertRegex(a.run(*line(UNTIL_TOLD), env=NOON, status=124).text, r"interrupted.* --slot \S+ --again")
 
 
 class MissedRuns(harness.SteadyCase):
