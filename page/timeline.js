@@ -5,9 +5,13 @@ const timeOf = ({ unix_ms: at }) => at * millisecond;
 // When the leader before was there for the last time.
 const endOf = (event) => timeOf(event) - (event.leader ? event.gap_us ?? 0 : 0);
 
+// The wait for the next call of a job or a lock is no failover.
+const asCall = (event) => ({ ...event, isCall: true, outage: false, sentence: event.sentence_without_gap });
+
 // `work` is an election or a set of /mesh, and `nodes` has the names of the hosts that have a lane of their own.
-function timelineOf(work, { events: all, has_older: hasOlder }, now, nodes) {
+function timelineOf(work, { events: told, has_older: hasOlder }, now, nodes) {
   const isSet = Boolean(work.owners);
+  const all = work.called ? told.map(asCall) : told;
   // A name may have been a set before it was an election, or the reverse.
   const events = all.filter(({ shards }) => Boolean(shards) === isSet);
   const since = hasOlder ? endOf(all[0]) : 0;
@@ -29,7 +33,7 @@ function timelineOf(work, { events: all, has_older: hasOlder }, now, nodes) {
     })),
     marks: events.filter(({ fault }) => fault)
       .map((event) => ({ node: event.moves[0].previous, at: endOf(event), text: event.sentence })),
-    changes: events.filter(({ leader, outage, fault }) => leader || outage || fault)
+    changes: events.filter((each) => each.leader || each.outage || each.fault || (work.lack && each === all.at(-1)))
       .map((event) => changeOf(event, untilOf(event))),
   };
 }
@@ -80,7 +84,7 @@ function changeOf(event, until) {
     id: `${event.election} ${event.previous_term} ${event.token}`,
     at,
     until,
-    gap: until - end,
+    gap: event.isCall ? 0 : until - end,
     isBound: event.gap_is_bound,
     isFault: event.fault,
     isMisdated: event.misdated,
@@ -98,8 +102,8 @@ function changeOf(event, until) {
 }
 
 // All count from the same moment, as the axis of the drawing does.
-function stagesOf({ previous, leader, gap_us: gap, detection_us: detection, announce_us: announce }) {
-  if (!previous || gap === null) return '';
+function stagesOf({ previous, leader, isCall, gap_us: gap, detection_us: detection, announce_us: announce }) {
+  if (!previous || gap === null || isCall) return '';
   const stages = [[`${leader} asked for votes`, detection], [`${leader} led`, gap],
     ['and the other nodes knew it', announce === null ? null : gap + announce]];
   const exact = (time) => (time >= second && time < minute ? `${(time / second).toFixed(3)} s` : length(time));

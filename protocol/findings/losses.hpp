@@ -11,6 +11,9 @@ namespace bellwether::protocol {
 
 inline constexpr Duration loss_memory = 5min;
 
+// A scheduled job or a lock has no leader until its next call, so that time is no outage.
+[[nodiscard]] bool is_called(const Status& status, const ElectionStatus& election);
+
 // All lists of changes begin with the newest. `unix_ms` is the time of day.
 
 // The losses among `changes`, and those of `kept` that `changes` do not tell anew. Of very many, each election keeps

@@ -7,6 +7,7 @@
 
 #include "protocol/findings/forecast_words.hpp"
 #include "protocol/findings/host_state.hpp"
+#include "protocol/findings/losses.hpp"
 #include "protocol/findings/work_state.hpp"
 #include "protocol/status/outcome.hpp"
 
@@ -64,6 +65,7 @@ void write_elections(MapWriter& map, const Status& status) {
         entry.field("reason", how_it_is_led(status, *election));
         entry.field("idle", is_unwanted(status, *election));
         entry.field("brief", election->is_lock || election->may_await_grant() || status.is_scheduled(*election));
+        entry.field("called", is_called(status, *election));
     });
 }
 

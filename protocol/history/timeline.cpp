@@ -28,9 +28,9 @@ void put_times_in_order(std::vector<TimelineEvent>& events, std::uint64_t now_ms
     }
 }
 
-// After the end of a session there may have been no process that wanted to lead.
+// After a process has resigned, there may have been no other that wanted to lead.
 bool leaves_work_undone(const Change& change) {
-    return change.cause != Cause::session_ended && change.cause != Cause::work_paused;
+    return change.cause == Cause::session_ended ? change.process_died : change.cause != Cause::work_paused;
 }
 
 void write_event(MapWriter& map, const TimelineEvent& dated) {
@@ -38,6 +38,7 @@ void write_event(MapWriter& map, const TimelineEvent& dated) {
     change.unix_ms = dated.unix_ms;
     if (change.shards != 0) change.sentence = dated.event.label + ": " + change.sentence;
     write_fields(map, change);
+    map.field("sentence_without_gap", sentence_without_gap(change));
     map.field("misdated", dated.is_misdated);
     map.field("fault", !change.previous.empty() && !is_clean(change));
     map.field("outage", leaves_work_undone(change));

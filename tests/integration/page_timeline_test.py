@@ -60,6 +60,33 @@ class Failover(PageCase):
             page.click(*page.middle_of(".newer button"))
             page.until_says(".close header", "4 of 4")
 
+    def test_the_death_of_a_service_is_an_outage_and_the_wait_for_the_call_of_a_job_is_none(self):
+        page = self.page
+        a, b, c = self.mesh("a b c", '[elections.mail]\ncandidate = "session"\nrequired = true', http=True, lease=3)
+        service = b.spawn("bellwether", "run", "--election", "mail", "--", "sh", "-c", "echo begins; exec sleep 600")
+        service.until_says("begins")
+        page.visit(c)
+        with self.subTest("the service"):
+            page.choose("Election", "mail")
+            service.kill()
+            page.until_says(".close", "No node has led since")
+            page.wait_for(f"!!{element(BAND)}", PATIENCE)
+        with self.subTest("the job"):
+            call = "bellwether", "run", "--election", "backup", "--once-per", "1s", "--", "sh", "-c"
+            a.spawn(*call, "echo begins; exec sleep 600").until_says("begins")
+            a.kill()
+            time.sleep(1)  # For the next slot.
+            b.spawn(*call, "echo begins; exec sleep 600").until_says("begins")
+            page.choose("Election", "backup")
+            page.until_says(".close h3", "^b took over from a")
+            self.assertNotRegex(page.text(".close"), "without a leader|asked for votes")
+            self.assertFalse(page.run(f"!!{element(BAND)}"))
+        with self.subTest("a choice that the node cannot follow"):
+            c.kill()
+            page.until_says(".silence", "c does not answer")
+            page.choose("Election", "mail")
+            page.until_says("[data-key=lag]", 'c cannot list the changes of "mail" now')
+
     def test_times_name_their_zone_and_a_lane_shows_when_its_host_was_away(self):
         page = self.page
         a, _, c = mesh = self.mesh(http=True, lease=3)
