@@ -110,6 +110,22 @@ class OnAVoter(harness.TestCase):
         self.assertGreater(began, ended)
         self.assertIn(f"the stop waits, because the process {service.pid} that leads mail", host.log())
 
+    def test_a_stop_grants_a_lock_to_the_child_of_a_job_and_to_no_other_process(self):
+        host, other, _ = self.hosts()
+        lock = "bellwether run --election stock --lock --"
+        holder = begun(other, *lock.split(), "sh", "-c", OBEYS)
+        stranger = host.spawn(*lock.split(), "echo", "ran")
+        job = begun(host, *JOB.split(), "sh", "-c", f"echo begins; {lock} echo inner; sleep 1")
+        until(lambda: host.name in other.cli("status", "--election", "stock").text, "the calls wait")
+        host.signal(signal.SIGTERM)
+        until(lambda: "the stop waits" in host.log(), "the daemon stops")
+        holder.stop()
+        host.until_exit(0)
+        self.assertEqual((job.wait(), job.output().split()), (0, ["begins", "inner"]))
+        self.assertNotIn("ran\n", stranger.output())
+        host.start()
+        self.assertEqual(stranger.wait(), 0, stranger.output())
+
     def test_a_job_of_a_package_that_returns_during_the_stop_is_no_success(self):
         host, _, voter = self.hosts()
         begun(host, PYTHON, "-uc", RETURNING_JOB)

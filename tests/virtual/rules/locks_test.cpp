@@ -86,6 +86,22 @@ TEST_F(ALock, IsGrantedOnADrainedHostOnlyWhileAScheduledJobRuns) {
     EXPECT_FALSE(was_revoked(inner) || was_granted(without_flag) || was_granted(nested));
 }
 
+TEST_F(ALock, OfAnotherProcessIsGrantedOnADrainedHostBesideAScheduledJobButNotBesideAService) {
+    const ProcessOptions apart{.election = "other", .is_lock = true, .is_apart = true};
+    run_job(1, 5s);
+    drain(1);
+    const SessionId for_job = mesh.campaign(1, apart);
+    mesh.elapse_until(acts(for_job), 1s);
+    mesh.resign(for_job);
+
+    const ProcessOptions service{.election = "mail", .stops_after = 5s, .is_service = true};
+    mesh.elapse_until(acts(mesh.campaign(2, service)));
+    mesh.campaign(3, service);
+    mesh.elapse(500ms);
+    mesh.drain(2);
+    mesh.elapse_without(acts(mesh.campaign(2, apart)), 3s);
+}
+
 TEST_F(ALock, GoesFromADepartingVoterToItsSuccessor) {
     const SessionId holder = ask(3);
     const SessionId next_here = ask(3);
