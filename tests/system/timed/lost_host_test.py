@@ -44,7 +44,7 @@ class ThePage(_Replacing):
             else:
                 until(lambda: "the file of a" in b.until_finding("node_silent")["remedy"], "b knows the new file")
             self.assert_sound_advice([a, b])
-        self.assertIn("let the change of the voters end first", b.cli("drain").err)
+        self.assertIn("let the change of the voters end first", b.cli("drain", status=1).err)
         b.cli("undrain")
         self.assertIn("stop no other voter", d.cli("status", "--url", f"http://{b.settings['http']}", status=None).text)
         shutil.copy(a.home / "keys/d.secret", d.home / "keys")
