@@ -1,6 +1,11 @@
-"""The Deployment of docs/containers.md consumes a steady stream of orders from PostgreSQL, while it scales."""
+"""The Deployment of docs/containers.md consumes a steady stream of orders from PostgreSQL, while it scales.
+
+Its pods, and those of the voters, also stop in time while work runs there.
+"""
 
 import json
+import shutil
+import signal
 import socket
 import struct
 import time
@@ -11,6 +16,7 @@ from itertools import pairwise
 import boxes
 import harness
 from cluster import JOURNAL, JOURNAL_VOLUME, UNPACK, Cluster, printed
+from harness.clock import NOON
 
 SHARDS = 24
 AT_REST = 4  # Seconds without a move. A new worker gets its share after `preempt_delay`, which is 2 s.
@@ -22,6 +28,23 @@ TEST_POD = {
                     "volumeMounts": [JOURNAL, {"name": "locks", "mountPath": "/share/shards"}]}],
     "volumes": [JOURNAL_VOLUME, {"name": "locks", "hostPath": {"path": "/run/shards"}}],
 }
+WORK = boxes.SHARE / "work"  # The files of obeys.sh.
+WAIT_FOR_WORK = 4  # Seconds for which a daemon that stops lets a job or a lock go on.
+WITHOUT_SIDECAR = {"initContainers": None, "containers": [{
+    "name": "consumer",
+    "command": "with-worker bellwether run --election orders --shards 24 --restart -- consumer".split(),
+    "env": [{"name": "BELLWETHERD_CONFIG", "value": "/etc/bellwether/workers.toml"},
+            {"name": "BELLWETHER_RUN_DIR", "value": "/run/bellwether"}, {"name": "BELLWETHER_URL", "$patch": "delete"}],
+    "volumeMounts": [{"name": "config", "mountPath": "/etc/bellwether"}],
+}]}
+
+
+def patch_workers(pod):
+    """A script that changes the pod in deployment.yaml."""
+    patch = json.dumps({"spec": {"template": {"spec": pod}}})
+    return f"""sed '/^---$/q' deployment.yaml >patched # The disruption budget comes first.
+        sed '1,/^---$/d' deployment.yaml | kubectl patch --local -f - --patch '{patch}' --output yaml >>patched
+        mv patched deployment.yaml\n"""
 
 
 class Deployment(Cluster):
@@ -29,11 +52,7 @@ class Deployment(Cluster):
         self.check_pod_security("deployment.yaml")
         self.node.sh(UNPACK + printed("only-voters.yaml") + boxes.patient(printed("cat settings.toml")))
         self.open_shop()
-        patch = json.dumps({"spec": {"template": {"spec": TEST_POD}}})
-        self.node.sh(f"""install -d -m 777 /run/shards
-            sed '/^---$/q' deployment.yaml >patched # The disruption budget comes first.
-            sed '1,/^---$/d' deployment.yaml | kubectl patch --local -f - --patch '{patch}' --output yaml >>patched
-            mv patched deployment.yaml""")
+        self.node.sh("install -d -m 777 /run/shards\n" + patch_workers(TEST_POD))
         self.node.sh(printed("-f deployment.yaml"))
         self.until_at_rest(1)
 
@@ -222,3 +241,92 @@ class Deployment(Cluster):
         print(f"\n  each of {counts[0][1]} orders was shipped once", end=" ", flush=True)
         for shard, acts in enumerate(self.acts()):
             harness.assert_never_two(acts, f"shard {shard}")
+
+
+def obeying(service):
+    """The patch of a pod in which obeys.sh is the program of that service. All containers also have it as `obeys`."""
+    def script(name):
+        return {"name": "obeys", "mountPath": f"/usr/local/bin/{name}"}
+
+    mounts = [{"name": "work", "mountPath": "/share/work"}, script("obeys")]
+    return {"initContainers": [{"name": "bellwetherd", "volumeMounts": mounts}],
+            "containers": [{"name": service, "volumeMounts": [*mounts, script(service)]}],
+            "volumes": [{"name": "work", "hostPath": {"path": "/share/work"}},
+                        {"name": "obeys", "hostPath": {"path": "/srv/tests/release/platforms/obeys.sh"}}]}
+
+
+class Stops(Cluster):
+    def test_a_pod_whose_work_obeys_stops_in_time(self):
+        shutil.rmtree(WORK, ignore_errors=True)
+        self.node.sh("install -d -m 777 /share/work")
+        voters = {"apiVersion": "apps/v1", "kind": "StatefulSet", "metadata": {"name": "bellwether"},
+                  "spec": {"template": {"spec": obeying("web")}}}
+        self.node.sh(f"""echo '{json.dumps(voters)}' >obeys.json
+            sed -i '1a patches: [{{path: obeys.json}}]' kustomization.yaml
+            sed -i 's/name: bellwether-web,/& newName: bellwether-consumer,/' kustomization.yaml""")
+        self.node.sh(UNPACK + boxes.patient(printed("cat settings.toml")))
+        self.node.sh(patch_workers(obeying("consumer")) + printed("-f deployment.yaml"))
+        shards = [f"orders-{shard}" for shard in range(SHARDS)]
+
+        self.check_stop("a voter", "bellwetherd", ["web"])
+        self.check_stop("a worker", "bellwetherd", shards)
+        self.node.sh(patch_workers(WITHOUT_SIDECAR) + boxes.printed("versions.md", "rollout status deployment"))
+        self.check_stop("with-worker", "consumer", shards)
+
+    def check_stop(self, what, container, services):
+        """Deletes the pod of the services. The kubelet signals only the first process of a container, so the daemon
+        must stop the job and the lock, which run in its own container."""
+        self.node.until("! kubectl get pods | grep -v -e ^NAME -e Running")
+        (pod,) = self.until_work_goes_on(services)
+        other = min({"bellwether-0", "bellwether-1"} - {pod})
+        job, lock = (f"{kind}-{pod}" for kind in ("job", "lock"))
+        run = f"env TZ={NOON['TZ']} bellwether run --election"
+        run_job, run_lock = f"{run} {job} --once-per 1d -- obeys", f"{run} {lock} --lock -- obeys"
+        self.start_in(pod, container, run_job, run_lock)
+        self.assertEqual(self.until_work_goes_on([job, lock]), {pod})
+        self.start_in(other, "bellwetherd", run_lock)
+
+        limit = self.get(f"pod/{pod}")["spec"]["terminationGracePeriodSeconds"]
+        deleted, seconds, statuses = self.delete(pod)
+        ends = map(str.split, (WORK / "ends").read_text().splitlines())
+        signals = {work: int(at) / 1e6 - deleted for work, node, at in ends if node == pod and int(at) / 1e6 > deleted}
+        self.assertCountEqual(signals, [*services, job, lock], "each piece of work gets its signal and its last step")
+        print(f"\n  {what}: the pod was gone after {seconds:.1f} s of {limit} s, with the statuses {statuses}; the "
+              f"signal came after {max(map(signals.get, services)):.1f} s for the service, {signals[job]:.1f} s for "
+              f"the job, and {signals[lock]:.1f} s for the lock", end=" ", flush=True)
+        self.assertLess(seconds, limit)
+        self.assertLessEqual(set(statuses.values()), {0, 128 + signal.SIGTERM})
+        self.assertGreater(min(signals[job], signals[lock]), WAIT_FOR_WORK)
+
+        self.until_work_goes_on([*services, lock])
+        self.node.sh(f"timeout 60 kubectl exec {other} -c bellwetherd -- {run_job}")
+        self.assertEqual(len(boxes.acts(WORK / job)), 1, "the job of this slot has run twice")
+        for work in *services, job, lock:
+            harness.assert_never_two(boxes.acts(WORK / work), work)
+
+    def start_in(self, pod, container, *commands):
+        for command in commands:
+            self.node.sh(f"setsid kubectl exec {pod} -c {container} -- {command} &>>/run/started.log &")
+
+    def until_work_goes_on(self, elections):
+        """Returns the pods on which it runs."""
+        def last_acts():
+            acts = [boxes.acts(WORK / name)[-1:] for name in elections if (WORK / name).exists()]
+            return [act for each in acts for act in each if act.end > since]
+
+        since = time.time_ns()
+        harness.until(lambda: len(last_acts()) == len(elections), f"{elections} work", 180, pause=0.5)
+        return {act.node for act in last_acts()}
+
+    def delete(self, pod):
+        """Returns the time of the deletion, the seconds until the pod was gone, and the status of each container."""
+        self.node.sh(f"""setsid kubectl get pod/{pod} --watch --output-watch-events --output json &>/run/{pod}.json &
+            until [[ -s /run/{pod}.json ]]; do sleep 0.1; done""")
+        deleted = time.time()
+        self.node.sh(f"kubectl delete pod {pod}")
+        seconds = time.time() - deleted
+        self.node.until(f"grep -q DELETED /run/{pod}.json")
+        last = json.loads(self.node.sh(f"""jq -n 'first(inputs | select(.type == "DELETED"))' /run/{pod}.json"""))
+        status = last["object"]["status"]
+        containers = status.get("initContainerStatuses", []) + status["containerStatuses"]
+        return deleted, seconds, {each["name"]: each["state"]["terminated"]["exitCode"] for each in containers}
