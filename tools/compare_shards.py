@@ -4,7 +4,7 @@ election package, one after the other on this host. Measures what a host costs w
 takes after kill -9 of a daemon and its client until the last of their shards has another owner.
 
 The client of `run` is all its processes, with the guardians and the commands, which sleep. Traffic is what a host sends
-to the other two, with the headers of TCP and IP. All have their timing for real hosts: a lease of 1 s, and etcd's
+to the other two, with the headers of TCP and IP. All have their timing for real hosts: `cloud`, and etcd's
 default with a time to live of 2 s.
 
 Needs root, for a network namespace. etcd is left out without Debian's packages etcd-server, golang-go and

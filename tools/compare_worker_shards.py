@@ -10,7 +10,7 @@
   all campaign for each shard. With `patient` and up to 20 workers, a voter may take no more than that server.
   The time of etcd varies, so the script takes several samples of both, prints their ranges and compares their medians.
 
-Before that, it measures three idle voters with `cloud` beside three idle etcd servers, with the same limit.
+Before that, it measures three idle voters with `cloud` beside three idle etcd servers. A voter may take half as much.
 
 With --heartbeats, it measures only the processor times with workers: for each of these heartbeats with a lease of 2 s,
 which etcd's clients have, too, and then for etcd. These figures have no limit.
@@ -40,9 +40,10 @@ MOST_SHARDS = 256
 USUAL_WORKERS = 20
 LEASE_OF_ETCD_MS = 2000  # As in lab/shard_owners/etcd.go.
 LIMIT_OF_THE_START_S = 15
-LIMIT_BEYOND_THE_LEASE_MS = 500
+LIMIT_BEYOND_THE_LEASE_MS = 1000  # After a lost lease, a package's shard waits for half of this.
 LIMIT_OF_A_GAP_MS = 1000
 LIMIT_BESIDE_ETCD = 1
+LIMIT_BESIDE_IDLE_ETCD = 0.5
 
 
 class Change(NamedTuple):
@@ -194,7 +195,7 @@ def compare_idle(stack: ExitStack, options: argparse.Namespace, report: Report) 
     voter, server = zip(*(percent_of_a_core(groups, options.seconds) for _ in range(options.samples)))
     report.loads("an idle voter with `cloud`", voter)
     report.loads("an idle etcd server", server)
-    report.ratio("the idle voter beside it", median(voter) / median(server), LIMIT_BESIDE_ETCD)
+    report.ratio("the idle voter beside it", median(voter) / median(server), LIMIT_BESIDE_IDLE_ETCD)
 
 
 def measure_etcd(stack: ExitStack, options: argparse.Namespace) -> Sequence[float]:

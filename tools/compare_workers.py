@@ -20,13 +20,13 @@ from typing import NamedTuple
 
 from lab import etcd
 from lab.benchmark import ROOT, VOTERS, Report, Site, argument_parser, percent_of_a_core, until
-from lab.fleet import Fleet
+from lab.fleet import LEASES_MS, Fleet
 from lab.process import Failure, Process, cleaning_up, run
 
 FEW = 3
 CALM_S = 2
 MOST_WORKERS = 250  # The voters serve 256, and keep a worker that was killed for a while.
-LIMITS_MS = {signal.SIGKILL: 1300, signal.SIGTERM: 50}  # The first is the lease and 0.3 s.
+LIMITS_MS = {signal.SIGKILL: LEASES_MS["cloud"] + 300, signal.SIGTERM: 50}
 LIMIT_BESIDE_ETCD = 3
 SERVICE = ('note() { echo "$1 $EPOCHREALTIME $BELLWETHER_NODE" >>journal; }; trap "note stop; exit" TERM; '
            "note start; sleep infinity & wait")

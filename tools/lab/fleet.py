@@ -11,7 +11,7 @@ from .benchmark import OWNERS, ROOT, VOTERS, Site, until
 from .mesh import daemon_command, init_local_mesh, worker_command
 from .process import Command, Process, run
 
-LEASES_MS = {"cloud": 1000, "patient": 18_000}
+LEASES_MS = {"cloud": 1100, "patient": 18_000}
 
 
 class Timing(NamedTuple):

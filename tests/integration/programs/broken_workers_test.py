@@ -3,7 +3,7 @@
 No shard rests for more than 10 s. After the first 30 s, each broken worker stops healthy shards at most 4 times.
 
 BELLWETHER_LONG=1 watches for 3 minutes in place of 1, and lets the outage last for 45 s in place of 15. It has the
-lease of 1 s, which needs a quiet host; the short form has 3 s. BELLWETHER_FAILS_AFTER says after how many seconds a
+lease of 1.1 s, which needs a quiet host; the short form has 3 s. BELLWETHER_FAILS_AFTER says after how many seconds a
 broken consumer fails.
 """
 
@@ -14,7 +14,7 @@ import harness
 from harness import until
 from harness.consumers import Consumers, seconds
 
-WATCHED, OUTAGE, LEASE = (180, 45, 1) if os.environ.get("BELLWETHER_LONG") else (60, 15, 3)
+WATCHED, OUTAGE, LEASE = (180, 45, 1.1) if os.environ.get("BELLWETHER_LONG") else (60, 15, 3)
 FAILS_AFTER = float(os.environ.get("BELLWETHER_FAILS_AFTER", 1))
 SHARDS = 24
 GRACE = 30
@@ -23,7 +23,7 @@ GRACE = 30
 class _Workers(harness.TestCase):
     def setUp(self):
         self.voters = mesh = self.mesh(workers=8, lease=LEASE, judged=False, synced=False, start=False)
-        mesh.timing = {"lease": f"{LEASE}s", "heartbeat": "50ms"}
+        mesh.timing = {"lease": f"{LEASE}s", "heartbeat": "100ms"}
         mesh.start(file=mesh.file())
         mesh.settle()
         self.orders = Consumers("orders", SHARDS, self.folder(), package=self.PACKAGE)

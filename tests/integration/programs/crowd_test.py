@@ -10,7 +10,8 @@ import harness
 from harness.clock import NOON
 
 DECLARED, CALLS, BUSY_LOOPS = 900, 250, 4
-BURSTS, LEASE = (5, 1) if os.environ.get("BELLWETHER_LONG") else (1, 3)
+# The timing of `cloud`, or that of `wan`.
+BURSTS, LEASE, HEARTBEAT = (5, 1.1, "100ms") if os.environ.get("BELLWETHER_LONG") else (1, 3, "50ms")
 # In one session, so that the kernel gives all calls one share of the processors, as it does to the unit of cron.
 CRON = f"""
 for job in $(seq {CALLS}); do
@@ -23,7 +24,7 @@ wait
 class Crowd(harness.TestCase):
     def busy_host(self, config=""):
         a, = mesh = self.mesh("a", config, lease=LEASE, start=False, judged=False)
-        mesh.timing["heartbeat"] = "50ms"  # As with `cloud` and `wan`.
+        mesh.timing["heartbeat"] = HEARTBEAT
         mesh.give(mesh.file())
         mesh.boot()
         service = mesh.job("indexer").run_on(a)

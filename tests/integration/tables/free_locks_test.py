@@ -2,7 +2,7 @@
 
 import harness
 
-CLOUD, PATIENT = {"lease": "1s"}, {"lease": "18s", "heartbeat": "250ms"}
+CLOUD, PATIENT = {"lease": "1100ms", "heartbeat": "100ms"}, {"lease": "18s", "heartbeat": "250ms"}
 SCRIPT = 'seq "$0" | xargs -P 32 -I @ bellwether run --election tenant-@ --lock --wait 0s -- mkdir "$1/@"'
 
 

@@ -18,7 +18,7 @@ JOURNAL = SHARE / "journal"
 PLATFORMS = set(os.environ["BELLWETHER_PLATFORMS"].split())
 (ARCHIVE,) = SHARE.glob("source/build/archives/*.tar.gz")
 VERSION = ARCHIVE.name.split("-")[1]
-LEASE = 1.0  # Seconds, as `bellwether init` writes it.
+LEASE = 1.1  # Seconds, as `bellwether init` writes it.
 PATIENT_LEASE = 18.0
 PATIENCE = 600
 

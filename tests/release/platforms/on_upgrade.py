@@ -29,8 +29,8 @@ RESTART_ALL = RESTART_JOBS.replace("'bellwether-run@*'", "'bellwether-run@*' " +
 DRAIN_VOTER = re.search("`([^`]* drain --keep.*?)`", (harness.ROOT / "docs/versions.md").read_text())[1]
 # The steps of docs/changes.md, as lease and heartbeat.
 TO_PATIENT = [("18s", "250ms")]
-TO_CLOUD = [("5s", "250ms"), ("2s", "50ms"), ("1s", "50ms")]
-NEW_RUN_AFTER = {"5s", "1s"}  # After these steps, each `run` is restarted.
+TO_CLOUD = [("5s", "250ms"), ("2s", "100ms"), ("1100ms", "100ms")]
+NEW_RUN_AFTER = {"5s", "1100ms"}  # After these steps, each `run` is restarted.
 
 
 def runs():

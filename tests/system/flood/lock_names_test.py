@@ -4,7 +4,7 @@ import time
 
 import harness
 
-CLOUD, PATIENT = {"lease": "1s"}, {"lease": "18s", "heartbeat": "250ms"}
+CLOUD, PATIENT = {"lease": "1100ms", "heartbeat": "100ms"}, {"lease": "18s", "heartbeat": "250ms"}
 DECLARED = '[elections.ledger]\ncandidate = "session"'
 TRY_LEDGER = """
 import bellwether
