@@ -67,11 +67,13 @@ class _Zone(harness.TestCase):
         for unix_s in times:
             self.set_clocks(unix_s)
             before = {job: len(self.noted(job)) for job in jobs}
-            started = [node.spawn("sh", "-c", lines if isinstance(lines, str) else lines[node.name])
-                       for lines in jobs.values() for node in self.hosts]
-            self.assertEqual({(call.wait(), call.output()) for call in started}, {(0, "")})
-            for job in jobs:
+            started = {job: [node.spawn("sh", "-c", lines if isinstance(lines, str) else lines[node.name])
+                             for node in self.hosts] for job, lines in jobs.items()}
+            for job, of_job in started.items():
+                ends = {(call.wait(), "has used the slot" in call.output() or call.output()) for call in of_job}
                 counts[job].append(len(self.noted(job)) - before[job])
+                is_lost = job == "without_zone" and counts[job][-1] == 0
+                self.assertEqual(ends, {(124, True) if is_lost else (0, "")}, job)
         return counts
 
     def test_a_new_job_runs_each_day_when_the_clocks_go_forward_and_back(self):
