@@ -30,7 +30,7 @@ DRAIN_VOTER = re.search("`([^`]* drain --keep.*?)`", (harness.ROOT / "docs/versi
 # The steps of docs/changes.md, as lease and heartbeat.
 TO_PATIENT = [("18s", "250ms")]
 TO_CLOUD = [("5s", "250ms"), ("2s", "100ms"), ("1100ms", "100ms")]
-NEW_RUN_AFTER = {"5s", "1100ms"}  # After these steps, each `run` is restarted.
+WAIT_AFTER = "5s"  # After this step, each `run` gets a minute to learn the shorter lease.
 
 
 def runs():
@@ -141,9 +141,8 @@ class Upgrade(Hosts):
                 for host in reversed(self.voters):
                     host.sh(f"systemctl restart bellwetherd@{host.name}")
                     host.until("bellwether status --ready")
-                if lease in NEW_RUN_AFTER:
-                    for host in self.voters + self.workers:
-                        host.sh(RESTART_ALL)
+                if lease == WAIT_AFTER:
+                    time.sleep(60)
                 self.until_work_is_on(self.workers)
 
     def check_outage_of_voters(self):
