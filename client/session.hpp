@@ -72,7 +72,7 @@ public:
     Session& operator=(const Session&) = delete;
 
     // Waits up to `timeout` for the next event; with 0 it does not wait. Returns nothing if there was no event, or if a
-    // signal interrupted the wait.
+    // signal interrupted the wait. Only a lock or a job whose deadline has passed waits up to 0.25 s in any case.
     [[nodiscard]] std::optional<SessionEvent> next(std::chrono::milliseconds timeout);
 
     // For an event loop: readable when next() should be called, also because time has passed. The descriptor stays the

@@ -138,9 +138,8 @@ protected:
 TEST_F(LockInRealTime, GoesOnAfterAStallIfAnExtensionIsOnItsWay) {
     stall_under_lock();
     auto answer = std::async(std::launch::async, [guard = session_->guard()] { return guard.may_act(); });
-    EXPECT_FALSE(session_->next(0ms));
     node_->extend(first, 1h);
-    const auto event = session_->next(1min);
+    const auto event = session_->next(0ms);
     EXPECT_TRUE(event && std::holds_alternative<Extended>(*event));
     EXPECT_TRUE(answer.get());
 }
@@ -148,7 +147,8 @@ TEST_F(LockInRealTime, GoesOnAfterAStallIfAnExtensionIsOnItsWay) {
 TEST_F(LockInRealTime, AllowsNoStepAfterAStallIfTheDaemonHasStalledToo) {
     stall_under_lock();
     EXPECT_FALSE(session_->guard().may_act());
-    EXPECT_EQ(await<Lost>(), Lost{first});
+    const auto event = session_->next(0ms);  // A program on one thread takes its next step unless it gets this.
+    EXPECT_TRUE(event && std::holds_alternative<Lost>(*event));
     EXPECT_FALSE(session_->guard().may_act());
 }
 
