@@ -79,6 +79,7 @@ bool was_undrained(const OrderOptions& options) {
 protocol::Frame reply_after_job(const std::string& type, const OrderOptions& options) {
     constexpr int ask_again_ms = 200;
     const protocol::Time give_up_at = options.has_timeout ? client::now() + options.timeout : protocol::never;
+    bool was_not_eligible = false;
     for (bool has_waited = false;; has_waited = true) {
         protocol::Frame frame = reply_to(type, options);
         const auto reply = protocol::decode_reply(frame);
@@ -86,7 +87,10 @@ protocol::Frame reply_after_job(const std::string& type, const OrderOptions& opt
             return protocol::encode_reply(
                 {.id = reply->id, .done = true, .text = "the command has ended, and with it the leadership"});
         }
-        const bool must_wait = reply && (reply->reason == "job_runs" || (has_waited && reply->reason == "busy"));
+        // The target may just have had its turn with the lock, and is then not eligible for a moment.
+        const bool is_passing = reply && (reply->reason == "busy" ||
+                                          (reply->reason == "not_eligible" && !std::exchange(was_not_eligible, true)));
+        const bool must_wait = reply && (reply->reason == "job_runs" || (has_waited && is_passing));
         if (!must_wait || client::now() >= give_up_at) return frame;
         if (reply->reason == "job_runs") {
             run::say_once(reply->text + "; waiting for its end");

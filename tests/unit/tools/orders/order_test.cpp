@@ -50,6 +50,19 @@ protected:
         return status.get();
     }
 
+    // The daemon refuses each request of a transfer with the next of these reasons.
+    int transfer_with_refusals(const std::vector<std::string>& reasons) {
+        const std::string line = "transfer bravo stock --timeout 1h --run-dir " + directory_.path().string();
+        auto status = std::async(std::launch::async, [&] { return order(line); });
+        for (auto reason = reasons.begin(); reason != reasons.end();) {
+            const bool is_served = daemon_.serve_one([&](const protocol::ControlRequest& request) {
+                return protocol::encode_reply({.id = request.id, .reason = request.type == "status" ? "" : *reason++});
+            });
+            if (!is_served) break;
+        }
+        return status.get();
+    }
+
     protocol::ControlRequest seen;
 
 private:
@@ -63,6 +76,12 @@ TEST_F(Order, StepdownCarriesItsOptions) {
     EXPECT_EQ(seen.target, "bravo");
     EXPECT_EQ(seen.hold, 30s);
     EXPECT_EQ(seen.election.view(), "backups");
+}
+
+TEST_F(Order, ATransferOfALockIsDoneIfItsTargetHasJustHadItsTurn) {
+    EXPECT_EQ(transfer_with_refusals({"job_runs", "not_eligible", "unknown_leader"}), exit_done);
+    EXPECT_EQ(transfer_with_refusals({"job_runs", "not_eligible", "not_eligible"}), exit_no);
+    EXPECT_EQ(transfer_with_refusals({"not_eligible"}), exit_no);
 }
 
 TEST_F(Order, ADrainMayBeKept) {
