@@ -1,7 +1,6 @@
 #include "node/config/other_cluster.hpp"
 
 #include <algorithm>
-#include <fstream>
 #include <iterator>
 #include <system_error>
 
@@ -60,10 +59,6 @@ std::optional<std::string> objection_to_new_cluster(const std::filesystem::path&
         if (cluster == folder.filename()) objection = refusal(folder, config, self);
     }
     return objection;
-}
-
-void mark_cluster_as_used(const std::filesystem::path& folder) {
-    const std::ofstream mark{folder / ".used", std::ios::app};
 }
 
 }  // namespace bellwether::node

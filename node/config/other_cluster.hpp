@@ -14,8 +14,4 @@ namespace bellwether::node {
 [[nodiscard]] std::optional<std::string> objection_to_new_cluster(const std::filesystem::path& base,
                                                                   const Config& config, const NodeConfig& self);
 
-// Keeps the folder of a cluster from becoming empty. Else a voter whose state was deleted would seem to have a new
-// name, beside the state of a name that it had long ago.
-void mark_cluster_as_used(const std::filesystem::path& folder);
-
 }  // namespace bellwether::node

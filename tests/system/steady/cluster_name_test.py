@@ -53,12 +53,6 @@ class NewName(harness.TestCase):
         self.old.with_name("shop").rename(self.old.with_name("broken"))
         self.start_as_shop()  # The state of demo is out of date, and must not come back.
 
-    def test_a_state_that_is_deleted_does_not_bring_back_that_of_an_earlier_name(self):
-        self.start_as_shop("--tokens-above", "5000")
-        self.a.stop()
-        shutil.rmtree(self.old.with_name("shop") / "a")
-        self.start_as_shop()
-
     def test_a_state_that_was_set_aside_is_no_other_cluster(self):
         self.old.rename(self.old.with_name("backup"))
         self.a.start()
