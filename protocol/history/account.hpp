@@ -92,6 +92,8 @@ struct Account {
     // Not in the bytes: how long before now `unix_ms` is to lie, if that is still 0. An account with a leader has an
     // age only if it corrects an earlier account.
     Duration age{};
+    // Not in the bytes: `node` has not told it to this file itself. A node gets such accounts back from its lost disk.
+    bool is_relayed{};
 
     [[nodiscard]] Term term() const { return term_of(token); }
     // The leadership went on; this node did not hear of it for a while.

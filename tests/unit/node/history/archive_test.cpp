@@ -65,6 +65,16 @@ protected:
         alpha.sent.clear();
     }
 
+    // Returns the accounts of the answer.
+    std::vector<Account> ask(ArchiveOfNode& asking, ArchiveOfNode& asked) const {
+        asking.archive.ask_for_client(now, {}, {asked.setup.self});
+        asked.archive.serve(std::get<protocol::HistoryRequest>(asking.sent.back().message), {});
+        const auto reply = std::get<protocol::HistoryReply>(asked.sent.back().message);
+        asking.archive.hear(reply);
+        (void)asking.archive.keep_deadlines(now);
+        return protocol::decode_accounts(reply.accounts).value();
+    }
+
     tests::TemporaryDirectory directory;
     ArchiveOfNode alpha{first_node, directory.path() / "a"};
     ArchiveOfNode bravo{second_node, directory.path() / "b"};
@@ -198,14 +208,6 @@ TEST_F(AnArchive, AsksOnlyForWhatIsNew) {
 }
 
 TEST_F(AnArchive, RelaysWhatALostNodeHasToldOnlyToANodeThatCatchesUp) {
-    const auto ask = [&](ArchiveOfNode& asking, ArchiveOfNode& asked) {
-        asking.archive.ask_for_client(now, {}, {asked.setup.self});
-        asked.archive.serve(std::get<protocol::HistoryRequest>(asking.sent.back().message), {});
-        const auto reply = std::get<protocol::HistoryReply>(asked.sent.back().message);
-        asking.archive.hear(reply);
-        (void)asking.archive.keep_deadlines(now);
-        return protocol::decode_accounts(reply.accounts).value();
-    };
     ArchiveOfNode charlie{{3}, directory.path() / "c"};
     Account retry = account(Cause::session_ended);
     retry.previous_term = {5};
@@ -224,6 +226,17 @@ TEST_F(AnArchive, RelaysWhatALostNodeHasToldOnlyToANodeThatCatchesUp) {
 
     bravo.archive.add({account(Cause::ended)});
     EXPECT_THAT(ask(alpha, bravo).at(0).relayed, ::testing::IsEmpty());
+}
+
+TEST_F(AnArchive, WithANewDiskShowsTheLossOfALeaderThatItsOldDiskKnew) {
+    alpha.archive.add({account(Cause::ended)});
+    bravo.archive.add({account(Cause::ended), {.previous = second_node, .previous_term = {5}}});
+    ask(bravo, alpha);
+
+    ArchiveOfNode new_disk{first_node, directory.path() / "new"};
+    ask(new_disk, bravo);
+    EXPECT_EQ(new_disk.shown.newest().at(0).previous, "bravo");
+    EXPECT_EQ(new_disk.shown.newest().at(0).leader, "");
 }
 
 TEST_F(AnArchive, IgnoresAnswersThatItDidNotAskFor) {
