@@ -196,7 +196,9 @@ private:
     // Each write is done at once.
     void step(const Event& event) {
         perform(voter_.step(moment_of(now_), event));
-        if (std::holds_alternative<Deadline>(event)) require(voter_.next_deadline() > now_, "a deadline does not pass");
+        if (!std::holds_alternative<Deadline>(event) || voter_.next_deadline() > now_) return;
+        perform(voter_.step(moment_of(now_), event));  // A new count of shards in its own heartbeat asks for that.
+        require(voter_.next_deadline() > now_, "a deadline does not pass");
     }
 
     void perform(const Core::Effects& effects) {
