@@ -35,7 +35,6 @@ std::string_view PortConnections::key_of(std::uint32_t id) const {
     return found == connections_.end() ? std::string_view{} : found->second.key;
 }
 
-// The limiter may learn of a connection only after its first message, so it is told after each answer.
 std::vector<std::string> PortConnections::old_workers() const {
     std::set<std::string> workers;
     for (const auto& [id, connection] : connections_) {
@@ -44,6 +43,7 @@ std::vector<std::string> PortConnections::old_workers() const {
     return {workers.begin(), workers.end()};
 }
 
+// The limiter may learn of a connection only after its first message, so it is told after each answer.
 void PortConnections::note_admission(std::uint32_t id, bool is_admitted) {
     const PortConnection& connection = connections_.at(id);
     if (!connection.life) return;
