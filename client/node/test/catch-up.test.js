@@ -1,4 +1,5 @@
 // mayAct() reads the lines that have arrived, and after a stall waits for the next deadline.
+/* global Atomics, SharedArrayBuffer */
 'use strict';
 
 const assert = require('node:assert/strict');
