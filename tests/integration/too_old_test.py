@@ -70,9 +70,10 @@ class ARollThatSkipsReleases(_BesideOldVoters):
         for node in self.hosts:
             node.until_ready()
 
-    def test_the_way_out_through_the_last_release(self):
+    def test_the_way_out_through_a_release_that_takes_both(self):
+        """The floor stands in for 0.14.0, which is not built. Both form one mesh with each earlier release."""
         a, b, c = self.hosts
-        for programs in harness.release(RELEASES[-1]), BIN:
+        for programs in harness.release(RELEASES[0]), BIN:
             for node in c, b, a:
                 install(programs, node)
                 node.until_ready()
