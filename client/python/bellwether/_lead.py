@@ -338,8 +338,11 @@ class Lead(Leadership):
         while not self._has_looked.wait(RETRY_AFTER) and not self._has_left.is_set():
             pass
 
+    def _next_request(self) -> Request:
+        return self._request
+
     def _take_part(self) -> None:
-        session = Session(find(self._run_dir), self._request, self._wait.seconds_left(), self._wait.since)
+        session = Session(find(self._run_dir), self._next_request(), self._wait.seconds_left(), self._wait.since)
         with session.stream, contextlib.ExitStack() as at_end:
             self._session = session
             try:

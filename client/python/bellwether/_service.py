@@ -42,7 +42,7 @@ def lead_service(election: str, work: Callable[[Lead], object], *, stop: threadi
         raise TypeError("for an `async def`, write `await bellwether.lead_service_async(...)`")
     _check_work(work)
     pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
-    asked = request_to_lead(election, metadata, priority, forks, pace)
+    asked = request_to_lead(election, metadata, priority, forks, pace)._replace(is_service=True)
     while True:
         term = _Term(asked, run_dir, timeout, pace, stop)
         with term.judging_errors(), term:
@@ -64,7 +64,7 @@ async def lead_service_async(election: str, work: Callable[[Lead], Awaitable[obj
     """
     _check_work(work)
     pace = pace_of(stuck_after, exit_when_stuck, grace, release_on_error, forks)
-    asked = request_to_lead(election, metadata, priority, forks, pace)
+    asked = request_to_lead(election, metadata, priority, forks, pace)._replace(is_service=True)
     term = _Term(asked, run_dir, timeout, pace, stop)
 
     async def serve() -> None:

@@ -1,0 +1,138 @@
+"""The headers with which a call says what only the program knows."""
+
+import asyncio
+import concurrent.futures
+import contextlib
+import gc
+import os
+import threading
+import unittest
+from unittest import mock
+
+import bellwether
+from bellwether import _nesting
+from bellwether.testing import FakeNode
+from tests.test_lead import eventually
+
+
+class _Case(unittest.IsolatedAsyncioTestCase):
+    def setUp(self):
+        self.pool = concurrent.futures.ThreadPoolExecutor(20)
+        self.addCleanup(self.pool.shutdown)
+        self.node = FakeNode()
+        self.addCleanup(self.node.__exit__)
+        self.requests = []
+        lead = self.node._lead
+
+        def note(request, *more):
+            self.requests.append((request.name, request.headers))
+            lead(request, *more)
+
+        self.node._lead = note
+
+    def marked(self, header):
+        return [name for name, headers in self.requests if headers.get(header) == "1"]
+
+    def lock(self, name):
+        self.pool.submit(self.node.grant)
+        return bellwether.lock(name, run_dir=self.node.run_dir)
+
+
+class InnerLockTest(_Case):
+    def take(self, name):
+        with self.lock(name):
+            pass
+
+    def test_only_a_call_inside_a_lock_of_its_own_thread_is_marked(self):
+        with self.lock("outer"):
+            with self.lock("inner"):
+                self.take("innermost")
+            self.take("second")
+            self.pool.submit(self.take, "other-thread").result()
+        self.take("afterwards")
+        self.assertEqual(self.marked("Inner-Lock"), ["inner", "innermost", "second"])
+
+    def test_a_lock_that_has_ended_with_an_error_or_was_never_granted_marks_nothing(self):
+        with contextlib.suppress(ZeroDivisionError), self.lock("fails"):
+            raise ZeroDivisionError
+        self.take("after-error")
+        self.node.announce("b")
+        with self.assertRaises(bellwether.Timeout), bellwether.lock("busy", timeout=0, run_dir=self.node.run_dir):
+            pass
+        self.take("after-timeout")
+        self.assertEqual(self.marked("Inner-Lock"), [])
+
+    async def test_a_task_and_a_thread_inherit_the_lock_that_has_begun_them(self):
+        async def take():
+            async with self.lock("task"):
+                pass
+
+        async with self.lock("outer"):
+            await asyncio.create_task(take())
+            await asyncio.to_thread(self.take, "thread")
+        self.assertEqual(self.marked("Inner-Lock"), ["task", "thread"])
+
+    async def crawl(self, pages):
+        """Each task holds a lock until the next task has its own, and then takes one more inside."""
+        async def visit(page, has_lock, before):
+            async with self.lock(f"page-{page}"):
+                has_lock.set()
+                await before
+                async with self.lock(f"store-{page}"):
+                    pass
+                if page + 1 < pages:
+                    next_has_lock = asyncio.Event()
+                    tasks.append(asyncio.create_task(visit(page + 1, next_has_lock, asyncio.current_task())))
+                    await next_has_lock.wait()
+
+        tasks = [asyncio.create_task(visit(0, asyncio.Event(), asyncio.sleep(0)))]
+        for task in tasks:
+            await task
+        return tasks[-1]
+
+    async def test_a_chain_of_tasks_is_marked_only_under_its_outermost_lock_but_each_may_nest_its_own(self):
+        await self.crawl(4)
+        self.assertEqual(self.marked("Inner-Lock"), ["store-0", "page-1", "store-1", "store-2", "page-3", "store-3"])
+
+    async def test_a_chain_of_tasks_keeps_no_past_locks_alive(self):
+        def count():
+            gc.collect()
+            return sum(isinstance(each, _nesting.Nest) for each in gc.get_objects())
+
+        before = count()
+        last = await self.crawl(20)
+        await asyncio.to_thread(eventually, lambda: count() <= before + 4)
+        self.assertTrue(last.done())
+
+    async def test_a_call_that_asks_again_after_the_end_of_the_outer_lock_is_marked_no_more(self):
+        async def take():
+            async with bellwether.lock("late", run_dir=self.node.run_dir):
+                pass
+
+        async with self.lock("outer"):
+            late = asyncio.create_task(take())
+            await asyncio.to_thread(eventually, lambda: self.marked("Inner-Lock"))
+        await asyncio.to_thread(self.node.lose)
+        await asyncio.to_thread(self.node.grant)
+        await late
+        self.assertEqual(([name for name, _ in self.requests], self.marked("Inner-Lock")),
+                         (["outer", "late", "late"], ["late"]))
+
+    def test_a_forked_child_is_not_inside_the_lock_of_its_parent(self):
+        with self.lock("outer"), mock.patch.object(os, "getpid", return_value=os.getpid() + 1):
+            self.assertFalse(_nesting.Nest().is_inner())
+
+
+class ServiceTest(_Case):
+    async def test_only_the_calls_for_a_service_say_that_they_are_one(self):
+        def granted():
+            self.pool.submit(self.node.grant)
+            return {"run_dir": self.node.run_dir}
+
+        bellwether.lead_service("service", lambda _: None, stop=threading.Event(), **granted())
+        await bellwether.lead_service_async("async", lambda _: asyncio.sleep(0), **granted())
+        async with bellwether.lead("one-off", **granted()):
+            pass
+        async with self.lock("lock"):
+            pass
+        self.assertEqual((len(self.requests), self.marked("Service")), (4, ["service", "async"]))
