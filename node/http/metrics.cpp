@@ -101,9 +101,17 @@ void add_own_work(Exposition& to, const protocol::Status& status) {
         to.add({{"election", work.name.view()}}, why_not_ready_for(status, work.name).empty() ? 1 : 0);
 }
 
+// Alerts have delays of their own, and one that fires must not end because this node was frozen for a moment.
+protocol::Findings findings_for_alerts(const protocol::Status& status) {
+    if (!status.is_waking()) return findings(status);
+    protocol::Status as_heard = status;
+    as_heard.waking_waits_for.clear();
+    return findings(as_heard);
+}
+
 void add_findings(Exposition& to, const protocol::Status& status) {
     std::set<std::tuple<std::string, protocol::Severity, std::string>> kinds;
-    for (const protocol::Finding& finding : findings(status)) {
+    for (const protocol::Finding& finding : findings_for_alerts(status)) {
         kinds.emplace(finding.code, finding.severity, finding.election);
     }
     to.begin("finding", "gauge", "1 for each kind of finding that `bellwether status` shows on this node.");

@@ -16,8 +16,9 @@ namespace {
 constexpr Duration shortest_stall = shortest_silence / 4;
 
 // 2.9. A node that has not run could not hear the others, so that time is no silence of theirs.
-void excuse_stall(Host& host, Duration late) {
-    if (late < shortest_stall) return;
+void excuse_stall(Host& host, Time now, Duration late) {
+    if (late == Duration{}) return;
+    if (host.is_freeze(late)) host.woke_at = now;
     host.liveness.excuse_silence(host.now, late);
     if (host.reception != nullptr) host.reception->excuse_silence(late);
 }
@@ -55,13 +56,17 @@ Election* Node::find(const ElectionName& name) {
     return &place->second;
 }
 
+// For how long the next step is overdue; 0 if that is too short for a stall.
+Duration Node::stall_until(Time now) const {
+    if (now < host_.now + shortest_stall) return {};
+    // The deadlines of the elections are left out, because no rule may depend on which of them sleep.
+    const Time due = std::max(host_.now, std::min(shared_deadline(), speaks() ? next_publish() : never));
+    return due <= now - shortest_stall ? now - due : Duration{};
+}
+
 // At the beginning of a step.
 void Node::wake(Time now, const Event& event) {
-    if (now >= host_.now + shortest_stall) {
-        // The deadlines of the elections are left out, because no rule may depend on which of them sleep.
-        const Time due = std::min(shared_deadline(), speaks() ? next_publish() : never);
-        if (due < now) excuse_stall(host_, now - std::max(host_.now, due));
-    }
+    excuse_stall(host_, now, stall_until(now));
     // Unless it has a new floor or list, a write matters only to the elections that wait for one.
     const bool is_write_of_votes =
         std::holds_alternative<Stored>(event) && floor_write_ == 0 && new_state_write_ == 0 && !coming_list_;

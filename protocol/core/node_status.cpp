@@ -122,6 +122,22 @@ std::vector<NodeId> missing_for_first_boot(const Host& host, Time now) {
     return missing;
 }
 
+// Heartbeats that have waited in a socket are old, so only the echo of a later message shows that a voter is heard
+// again. A voter that was gone before the freeze is not waited for. `stall` ends now, and no step has seen it yet.
+std::vector<NodeId> unheard_since_freeze(const Host& host, Time now, Duration stall) {
+    const Time woke_at = host.is_freeze(stall) ? now : host.woke_at;
+    if (woke_at <= now - 2 * host.params().lease) return {};
+    std::vector<NodeId> unheard;
+    for (const auto& [id, peer] : host.liveness.peers()) {
+        const bool was_there = peer.silent_from >= std::min(woke_at, host.now) && peer.is_last_believed() &&
+                               !peer.last.leaving && host.membership.has(id);
+        const bool is_back = host.speaks() ? host.liveness.is_linked(peer, now) || at_ns(peer.echoed.value) >= woke_at
+                                           : now < peer.heard_until;
+        if (was_there && !is_back) unheard.push_back(id);
+    }
+    return unheard;
+}
+
 std::vector<ElectionStatus> status_of_all(const auto& elections, Time now) {
     std::vector<ElectionStatus> all;
     all.reserve(elections.size());
@@ -205,6 +221,7 @@ Status Node::status(Time now, const std::optional<ElectionName>& only) const {
     status.lease_use = gauge_.worst(now);
     status.change = what_changes_voters();
     status.first_boot_waits_for = missing_for_first_boot(host_, now);
+    status.waking_waits_for = unheard_since_freeze(host_, now, stall_until(now));
     status.linked = host_.votes() && host_.membership.has(host_.self.node) ? 1 : 0;
     status.elections = only ? status_of_some(elections_, {*only, ElectionName{}}, now) : status_of_all(elections_, now);
     for (const auto& [id, peer] : host_.liveness.peers()) {

@@ -136,9 +136,17 @@ Findings findings(const Status& status) { return findings(status, {}); }
 // Within a severity, causes come before their consequences.
 Findings findings(const Status& status, const std::vector<const Status*>& others) {
     Findings found;
+    if (status.is_waking()) {
+        look_at_own_freeze(found, status);
+        look_at_safety(found, status);
+        look_at_own_host(found, status);
+        return worst_first(std::move(found));
+    }
     if (status.is_worker) {
         look_at_worker(found, status);
-        for (const Status* other : others) look_at_worker(found, *other);
+        for (const Status* other : others) {
+            if (!other->is_waking()) look_at_worker(found, *other);
+        }
         return worst_first(std::move(found));
     }
     look_at_safety(found, status);

@@ -71,4 +71,11 @@ void look_at_silence(Findings& found, const Status& status) {
     for (const auto& worker : workers) found.push_back(silence_of_hosts(status, {worker}, silent));
 }
 
+void look_at_own_freeze(Findings& found, const Status& status) {
+    add_to(found, {"waking",
+                   status.name + " does not know yet whether the mesh is well: after a freeze, it waits up to " +
+                       text(2 * status.lease) + " to hear " + joined(status.names_of(status.waking_waits_for)),
+                   "ask again in a moment, or ask another voter"});
+}
+
 }  // namespace bellwether::protocol

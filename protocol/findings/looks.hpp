@@ -30,6 +30,8 @@ void look_at_services(Findings& found, const Status& status);
 void look_at_job_checks(Findings& found, const Status& status);
 void look_at_losses(Findings& found, const Status& status);
 [[nodiscard]] bool has_just_been_let_go(const ElectionStatus& election);
+// It is a service that has no process on any host, and none is about to start.
+[[nodiscard]] bool runs_nowhere(const Status& status, const ElectionStatus& election);
 [[nodiscard]] bool has_failed_lately(const Status& status, const ElectionName& election);
 [[nodiscard]] std::string remedy_for_gone(const Status& status, const ElectionGroup& service, const std::string& start);
 
@@ -53,6 +55,7 @@ void look_at_versions(Findings& found, const Status& status);
 
 // look_at_silence.cpp: voters and workers that are silent while their lease runs.
 void look_at_silence(Findings& found, const Status& status);
+void look_at_own_freeze(Findings& found, const Status& status);
 
 // look_at_hosts.cpp: what the daemons report of their hosts.
 void look_at_own_host(Findings& found, const Status& status);

@@ -35,6 +35,7 @@ TEST(TheCodeOfAFinding, OfAnotherNode) {
 TEST(TheCodeOfAFinding, OfThisNode) {
     EXPECT_EQ(codes_after([](Status& status) { status.clock_alarms = 1; }), "warning clock_wrong");
     EXPECT_EQ(codes_after([](Status& status) { status.quarantine_left = 1s; }), "info starting");
+    EXPECT_EQ(codes_after([](Status& status) { status.waking_waits_for = {{2}}; }), "info waking");
     EXPECT_EQ(codes_after([](Status& status) { status.elections[0].is_paused = true; }), "info paused");
     EXPECT_EQ(codes_after([](Status& status) { status.lease_use.used = 250ms; }), "info lease_tight");
     EXPECT_EQ(codes_after([](Status& status) { status.report.troubles = {{"no_pidfd", ""}}; }), "info no_pidfd");

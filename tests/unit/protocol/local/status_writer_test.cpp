@@ -93,6 +93,7 @@ TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
         R"("health":"unsure","check":"no answer","voter_list":[],"voter_list_ids":[],"wanted_voters":[],)"
         R"("wanted_voters_ids":[],"change":"","joined_last":false,)"
         R"("first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
+        R"("waking_waits_for":[],"waking_waits_for_ids":[],)"
         R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
         R"("unreached":[],"unreached_ids":[],"troubles":[],"unix_s":0,"job_records":0,"shard_sets":[],)"
         R"("losses":[],"elections":[],"peers":[],"jobs":[],"pauses":[],"forgotten":[],"work":[],"tells_of_work":false,)"
