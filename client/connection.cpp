@@ -37,12 +37,6 @@ std::optional<protocol::Frame> Connection::receive() {
     zmq::message_t part;
     if (!receive_part(socket_, part)) return std::nullopt;
     const bool had_lost_frame = std::exchange(has_lost_frame_, true);  // It stays so after an exception.
-    if (part.more()) {
-        // An answer has one part. Anything else was not meant for this client.
-        while (part.more() && receive_part(socket_, part)) {
-        }
-        return std::nullopt;
-    }
     const auto* bytes = static_cast<const std::byte*>(part.data());
     protocol::Frame frame{bytes, bytes + part.size()};
     has_lost_frame_ = had_lost_frame;

@@ -21,7 +21,7 @@ public:
     // Drops the message if the daemon has ended or does not read. Throws zmq::error_t if memory has run out.
     void send(const protocol::Frame& frame);
 
-    // The next frame; nothing if none has arrived, or if the message has several parts.
+    // The next frame; nothing if none has arrived.
     [[nodiscard]] std::optional<protocol::Frame> receive();
 
     // Returns when a message may have arrived, when `span` is over, or when a signal interrupts the wait.

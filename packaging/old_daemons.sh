@@ -2,10 +2,8 @@
 # folder of the installed programs, which may be of any release, and define `say`. See standalone.sh.
 # shellcheck shell=sh disable=SC2154
 
-# A test holds this equal to `oldest_peer` of the daemon.
-oldest_peer=0.12.0
-# This release forms a mesh with all older ones.
-bridge=0.14.0
+# That of the daemon. tools/cut_release.sh sets both.
+oldest_peer=0.15.0
 
 # Prints the pids of the processes that run this program, but for those in containers.
 processes_of() {
@@ -60,13 +58,14 @@ versions_known_to() {
 too_old() { { echo "$oldest_peer" && cat; } | LC_ALL=C sort -t . -k 1,1n -k 2,2n | sed "/^$oldest_peer\$/,\$d" | uniq; }
 
 refuse_old_daemons() {
-    [ -x "$bin/bellwether" ] || return 0
+    # The command may be missing. It may also lack a library, because a preinst runs before the dependencies are there.
+    "$bin/bellwether" --version >/dev/null 2>&1 || return 0
     daemons=$(processes_of bellwetherd | xargs)
     old=$(for pid in $daemons; do versions_known_to "$pid"; done | too_old)
     [ -n "$old" ] || return 0
     say "nothing was changed, because this version ignores daemons older than $oldest_peer, and these run:
 $(printf '%s\n' "$old" | sed 's/^\([^ ]*\) \(.*\)/    \2: version \1/; 21s/.*/    and more/; 22,$d')
-Upgrade all hosts, also the workers, to $bridge first, and then install this version.
+Upgrade all hosts, also the workers, to $oldest_peer first, one release at a time, and then install this version.
 Or stop all daemons on all hosts, install this version on each, and start them again.
 If only this host is too old, it is enough to stop its daemons (pids: $daemons).
 See docs/versions.md of this version."

@@ -73,7 +73,11 @@ std::optional<CommandDispatcher::Delivery> CommandDispatcher::answer(const proto
     const Waiting waiting = place->second;
     waiting_.erase(place);
     return Delivery{waiting.caller,
-                    {.id = waiting.request, .done = answer.done, .reason = answer.reason, .text = answer.text}};
+                    {.id = waiting.request,
+                     .done = answer.done,
+                     .reason = answer.reason,
+                     .text = answer.text,
+                     .is_lock = answer.is_lock}};
 }
 
 std::string CommandDispatcher::names_of_nodes() const {

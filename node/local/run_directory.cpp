@@ -102,13 +102,10 @@ void refuse_if_link(const std::filesystem::path& path) {
 void make_all_of(const std::filesystem::path& path, bool for_others) {
     const std::filesystem::path cluster = path.parent_path();
     const std::filesystem::path base = cluster.parent_path();
-    make_parents(cluster, for_others);
+    make_parents(base, for_others);
+    make_parents(cluster, /*for_others=*/true);  // It outlasts a restart. The node's directory decides who gets in.
     for (const auto& each : {base, std::filesystem::canonical(base), cluster}) refuse_if_of_another(each);
     refuse_if_link(cluster);
-    // The directory of the node decides which users get in. This one outlasts a restart, and may be found as 0700.
-    if (const struct stat found = look_at(cluster); found.st_uid == geteuid() && S_ISDIR(found.st_mode)) {
-        set_mode(cluster, (found.st_mode & ALLPERMS) | 0055U);
-    }
     if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) fail("cannot make the directory", path, errno);
     refuse_if_link(path);
     refuse_if_of_another(path);

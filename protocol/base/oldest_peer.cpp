@@ -27,11 +27,10 @@ std::string with_version(std::string_view host, std::string_view version) {
 
 std::string why_it_is_too_old() { return "this version works only with " + std::string{oldest_peer} + " or later"; }
 
-// 0.14.0 is the last version that hears all before it.
 std::string remedy_for_old_voters() {
-    return std::string{
-               "bring all hosts to 0.14.0 first, the newer ones too, and upgrade from there. Or stop all daemons, "
-               "which stops all work, and start them with the new version. See "} +
+    return "bring all hosts to " + std::string{oldest_peer} +
+           " first, the newer ones too, one release at a time, and upgrade from there. Or stop all daemons, which "
+           "stops all work, and start them with the new version. See " +
            manual::too_old;
 }
 

@@ -6,8 +6,8 @@
 
 namespace bellwether::protocol {
 
-// Raise this when a message changes its meaning, or when code goes that only such daemons need.
-inline constexpr std::string_view oldest_peer = "0.12.0";
+// The minor release before this one. tools/cut_release.sh sets it.
+inline constexpr std::string_view oldest_peer = "0.15.0";
 
 // `version` is that of a heartbeat. One without a number is too old.
 [[nodiscard]] bool is_too_old(std::string_view version);
@@ -15,7 +15,7 @@ inline constexpr std::string_view oldest_peer = "0.12.0";
 // "a (version 0.14.0)"
 [[nodiscard]] std::string with_version(std::string_view host, std::string_view version);
 
-// "this version works only with 0.12.0 or later"
+// "this version works only with 0.15.0 or later"
 [[nodiscard]] std::string why_it_is_too_old();
 
 // The two ways out for a mesh that has such a voter.

@@ -157,7 +157,8 @@ void Node::finish_drain() {
         std::find_if(elections_.begin(), elections_.end(), [](const auto& e) { return e.second.runs_job(); });
     if (job != elections_.end()) {  // No refusal: the drain holds, and is done when the job has ended.
         for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
-            host_.actions.emplace_back(Answer{drain, false, "job_runs", job->second.job_text()});
+            host_.actions.emplace_back(
+                Answer{drain, false, "job_runs", job->second.job_text(), job->second.sessions().holds_lock()});
         }
         return;
     }

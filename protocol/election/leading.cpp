@@ -82,7 +82,7 @@ void Election::drive_leading(Leader& leader) {
         }
         leader.handover = HandOver{.reason = Reason::no_quorum, .phase = HandOver::Phase::expiring};
     }
-    // 0.14.0 refuses a reason that it does not know, and this one also stops a scheduled job.
+    // The release before refuses a reason that it does not know, and this one also stops a scheduled job.
     if (host_.stands_aside() && !leader.handover) {
         leader.handover = HandOver{.reason = Reason::no_quorum, .phase = HandOver::Phase::expiring};
     }

@@ -15,7 +15,7 @@ struct FileOfHost {
     [[nodiscard]] bool has(NodeId node) const { return std::ranges::count(voters, node) > 0; }
 };
 
-// The file of a worker has no say in the list. The status of an older daemon lacks the files of its peers.
+// The file of a worker has no say in the list.
 std::vector<FileOfHost> known_files(const Status& status, NodeId without) {
     std::vector<FileOfHost> files;
     if (!status.is_worker) files.push_back({status.name, status.wanted_voters});
@@ -23,7 +23,6 @@ std::vector<FileOfHost> known_files(const Status& status, NodeId without) {
         if (peer.voter && peer.id != without && status.hears(peer) && !peer.other_mesh)
             files.push_back({peer.name, peer.wanted_voters});
     }
-    std::erase_if(files, [](const FileOfHost& file) { return file.voters.empty(); });
     return files;
 }
 

@@ -155,7 +155,7 @@ std::optional<Hindrance> SecondCall::objection(const Record* under_way) const {
         return Hindrance{"interrupted", how_to_repeat(*failed), true};
     const Record* first = comes_again() ? first_call_of_node(*this) : nullptr;
     if (first == nullptr || !is_the_scheduled_call(*this, *first)) return std::nullopt;
-    // The voters of 0.14.0 count only this word as a miss in a slot that has a run.
+    // The voters count only this word as a miss in a slot that has a run.
     return Hindrance{"other_command",
                      "a call at " + time_text(time_of_first_call(first), first->slot.utc_offset) +
                          " has used the slot before the job's usual time: if the usual run is needed, too, repeat "

@@ -131,6 +131,7 @@ Frame encode_reply(const ControlReply& reply) {
     map.field("id", reply.id);
     map.field("reason", reply.reason);
     map.field("text", reply.text);
+    if (reply.is_lock) map.field("lock", true);
     return frame;
 }
 
@@ -139,7 +140,8 @@ std::optional<ControlReply> decode_reply(std::span<const std::byte> frame) {
     std::string type;
     ControlReply reply;
     const bool good = map && map->read("type", type) && map->read("id", reply.id) &&
-                      map->read("reason", reply.reason) && map->read("text", reply.text);
+                      map->read("reason", reply.reason) && map->read("text", reply.text) &&
+                      map->read("lock", reply.is_lock);
     if (!good || (type != "done" && type != "refused")) return std::nullopt;
     reply.done = type == "done";
     return reply;

@@ -62,6 +62,7 @@ struct ControlReply {
     bool done{};
     std::string reason{};  // A word for programs. When done, "" or what docs/control.md says.
     std::string text{};  // A sentence for people.
+    bool is_lock{};  // With `job_runs` after a drain: the work for which it waits is a lock.
     friend bool operator==(const ControlReply&, const ControlReply&) = default;
 };
 

@@ -54,6 +54,7 @@ struct Answer {
     bool done{};
     std::string reason{};
     std::string text{};
+    bool is_lock{};  // A drain waits for a lock.
 };
 
 // To the process of a session: Joined, Granted, Extended, Revoke or Refused. After Refused it is told nothing more.

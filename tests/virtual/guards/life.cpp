@@ -71,7 +71,7 @@ void Life::hear(const Heartbeat& heartbeat) {
         .lease = heartbeat.lease,
         .longest = std::max(heartbeat.lease, heartbeat.largest_promise),
         .list = heartbeat.membership,
-        .is_intact = heartbeat.is_intact(),
+        .is_intact = !heartbeat.new_state,
         .boots = heartbeat.new_state && heartbeat.ceiling == Term{},
         .is_believed = is_voter && heartbeat.membership == uses.mark() && !are_different_meshes(heartbeat.mesh, mesh_),
         .echoed = from == last.from ? last.echoed : Sent{}};

@@ -232,9 +232,10 @@ TEST(WhatTravels, OnlyTheNewestIncarnationOfAPeerIsRead) {
 
 // 15.3. The sockets ask this of each heartbeat, before the rules see it.
 TEST(AVersion, IsTooOldBelowTheFloorAndWithoutANumber) {
-    for (const char* version : {"", "0.2.0", "0.9.0", "0.11.9", "new", "0."})
+    for (const char* version : {"", "0.2.0", "0.9.0", "0.14.9", "new", "0."})
         EXPECT_TRUE(protocol::is_too_old(version)) << version;
-    for (const char* version : {"0.12.0", "0.14.0", "0.100.0", "1.0.0", "0.15.0-dirty"})
+    const std::string floor{protocol::oldest_peer};
+    for (const std::string& version : std::vector<std::string>{floor, floor + "-dirty", "0.100.0", "1.0.0"})
         EXPECT_FALSE(protocol::is_too_old(version)) << version;
 }
 

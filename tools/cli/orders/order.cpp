@@ -94,7 +94,7 @@ protocol::Frame reply_after_job(const std::string& type, const OrderOptions& opt
         if (!must_wait || client::now() >= give_up_at) return frame;
         if (reply->reason == "job_runs") {
             run::say_once(reply->text + "; waiting for its end");
-            if (type.starts_with("drain") && reply->text.find(" holds the lock ") != std::string::npos)
+            if (reply->is_lock)
                 run::say_once("note: a lock inside a service ends with that service, which this drain stops");
             run::say_once(do_not_wait_for_yourself);
         }

@@ -42,8 +42,7 @@ TEST_F(RunDirectories, AreNarrowedIfTheyExist) {
 }
 
 TEST_F(RunDirectories, OpenTheDirectoryOfTheClusterButNotTheBase) {
-    std::filesystem::create_directories(path);
-    chmod(path.parent_path().c_str(), 0700);
+    std::filesystem::create_directories(temporary.path() / "base");
     chmod((temporary.path() / "base").c_str(), 0700);
     const RunDirectory directory{path, {}};
     EXPECT_EQ(mode_of(path.parent_path()), 0755U);

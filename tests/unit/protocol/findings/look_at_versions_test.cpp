@@ -25,8 +25,8 @@ TEST(LookingAtVersions, NamesAnOldVoterOnceAndDoesNotCallItSilent) {
     Status status = seen_mesh();
     make_too_old(status.peers[1], "0.8.0");
     const Findings found = findings(as_received(status));
-    EXPECT_EQ(found.front().sentence,
-              "charlie (version 0.8.0) is too old: this version works only with 0.12.0 or later");
+    EXPECT_EQ(found.front().sentence, "charlie (version 0.8.0) is too old: this version works only with " +
+                                          std::string{oldest_peer} + " or later");
     EXPECT_EQ(found.front().severity, Severity::warning);
     EXPECT_THAT(codes_found(status), ::testing::Not(::testing::HasSubstr("node_silent")));
 }
@@ -37,9 +37,8 @@ TEST(LookingAtVersions, TheLackOfAMajorityFollowsFromOldVoters) {
     EXPECT_EQ(findings(status).back().remedy, remedy_for_old_voters());
     const Findings told = for_people(findings(status));
     ASSERT_EQ(told.size(), 1U);
-    EXPECT_EQ(told.front().sentence,
-              "bravo (version 0.11.0) and charlie (no version) are too old: this version works only with 0.12.0 or "
-              "later; so alpha reaches no majority");
+    EXPECT_EQ(told.front().sentence, "bravo (version 0.11.0) and charlie (no version) are too old: " +
+                                         why_it_is_too_old() + "; so alpha reaches no majority");
 }
 
 TEST(LookingAtVersions, AMajorityThatIsMissingAnywayKeepsItsOwnRemedy) {

@@ -90,6 +90,8 @@ TEST(RecentLosses, OfOneHostNameWhatHasNoLeaderApart) {
     ASSERT_EQ(losses.size(), 2U);
     EXPECT_EQ(losses[1].elections, std::vector{service.election});
     EXPECT_EQ(losses[1].sentence, service.sentence);
+    EXPECT_TRUE(losses[0].is_leaderless);
+    EXPECT_FALSE(losses[1].is_leaderless);
 }
 
 // bravo has taken over from charlie, which crashed at `lost_ms`.

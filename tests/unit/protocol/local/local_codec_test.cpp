@@ -179,7 +179,8 @@ TEST(Requests, ABadOneIsAnsweredByItsId) {
 TEST(Replies, AreDecodedToTheSame) {
     const ControlReply done{.id = 4, .done = true, .reason = "", .text = "b leads"};
     const ControlReply refused{.id = 5, .done = false, .reason = "no_quorum", .text = "2 of 3 voters are away"};
-    for (const ControlReply& reply : {done, refused}) EXPECT_EQ(decode_reply(encode_reply(reply)), reply);
+    const ControlReply behind_lock{.id = 6, .reason = "job_runs", .is_lock = true};
+    for (const ControlReply& reply : {done, refused, behind_lock}) EXPECT_EQ(decode_reply(encode_reply(reply)), reply);
     EXPECT_EQ(to_json(encode_reply(refused)),
               R"({"v":1,"type":"refused","id":5,"reason":"no_quorum","text":"2 of 3 voters are away"})");
 }
