@@ -11,7 +11,7 @@ from unittest import SkipTest
 ROOT = Path(__file__).resolve().parents[2]
 # ctest sets BELLWETHER_BIN to the programs of its build, and `tests/run.py --programs` outranks that.
 BIN = Path(os.getenv("BELLWETHER_PROGRAMS") or os.getenv("BELLWETHER_BIN") or ROOT / "build/dev/bin").resolve()
-# Two commits: the floor, which is the oldest release that a node accepts as a peer, and the last release.
+# Two commits: the minor release before the last one, which plays a daemon that is too old, and the last release.
 RELEASES = (ROOT / "tests/support/releases.txt").read_text().split()
 PYTHON = sys.executable
 QUARANTINE_MS = "BELLWETHER_QUARANTINE_MS"

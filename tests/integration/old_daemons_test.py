@@ -1,7 +1,7 @@
 """install.sh and dpkg refuse to replace a file while the mesh runs a daemon that the new one would ignore.
 
-The programs before `oldest_peer` are not built. So the installers of these tests have it raised to the last release,
-and the oldest release that is built plays the one that is too old.
+The release before the last one plays the one that is too old. It is itself the floor until the next version is set, so
+the installers of these tests have `oldest_peer` raised to the last release.
 """
 
 import re
@@ -41,7 +41,7 @@ class Floor(harness.TestCase):
         self.assertEqual(re.findall('oldest_peer = "(.*)"', headers), [FLOOR])
 
     def test_versions_are_compared_as_numbers(self):
-        old, new = ["unknown a", "0.2.0 b", "0.9.0 c", "0.11.9 d"], [f"{FLOOR} e", "0.100.0 f", "1.0.0 g"]
+        old, new = ["unknown a", "0.2.0 b", "0.9.0 c", "0.14.9 d"], [f"{FLOOR} e", "0.100.0 f", "1.0.0 g"]
         said = run("sh", "-euc", SHARED + "too_old", input="".join(f"{line}\n" for line in new + old * 2))
         self.assertEqual(said.out.splitlines(), old)
 
@@ -90,12 +90,12 @@ class _Host(harness.TestCase):
         before = self.box.sh(state)
         said = self.box.sh(self.INSTALL, status=1)
         self.assertCountEqual(re.findall("(?m)^    (.*): version (.*)", said), [(name, self.old) for name in names])
-        self.assertRegex(said, r"(?s)nothing was changed.* to 0\.14\.0 first.*stop all daemons on all hosts")
+        self.assertRegex(said, f"(?s)nothing was changed.* to {self.last} first.*stop all daemons on all hosts")
         self.assertEqual(self.box.sh(state), before)
         return said
 
-    def assert_installed(self, command=None):
-        said = self.box.sh(command or self.INSTALL)
+    def assert_installed(self):
+        said = self.box.sh(self.INSTALL)
         self.box.sh("cmp /usr/bin/bellwetherd /archive/new/bellwetherd")
         return said
 
@@ -108,9 +108,7 @@ class InstallScript(_Host):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        script = standalone("static/install.sh")
-        (cls.files / "new/install.sh").write_text(script)
-        (cls.files / "new/raised.sh").write_text(cls.raised(script))
+        (cls.files / "new/raised.sh").write_text(cls.raised(standalone("static/install.sh")))
 
     def host_with(self, release):
         self.box = Box(self, BUSYBOX, self.files)
@@ -134,11 +132,19 @@ class InstallScript(_Host):
         self.box.sh("cmp /usr/bin/bellwetherd /archive/new/bellwetherd")
 
     def test_a_mesh_of_the_oldest_peers_is_upgraded(self):
-        self.host_with("old")
+        self.host_with("last")
         self.start("a")
-        self.start_far("old", "b", "c", "w")
-        self.until_a_hears("old", "b", "c", "w")
-        self.assertNotIn("does not answer", self.assert_installed("sh /archive/new/install.sh"))
+        self.start_far("last", "b", "c", "w")
+        self.until_a_hears("last", "b", "c", "w")
+        self.assertNotIn("does not answer", self.assert_installed())
+
+    def test_an_installed_command_that_cannot_start_makes_no_daemon_too_old(self):
+        self.host_with("last")
+        self.start("a")
+        self.box.until("bellwether status --json | grep lease_ms")
+        self.box.sh(r"rm /usr/bin/bellwether; printf '#!/bin/sh\nexit 127\n' >/usr/bin/bellwether")
+        self.box.sh("chmod +x /usr/bin/bellwether")
+        self.assert_installed()
 
     def test_each_daemon_of_the_host_is_asked_wherever_its_sockets_are(self):
         self.host_with("old")

@@ -1,6 +1,10 @@
-"""Daemons below the floor (rule 15.3). The programs of the floor play them, with a lower number in their bytes."""
+"""Daemons below the floor (rule 15.3). The release before the last one plays them.
+
+That release is itself the floor until the next version is set. Meanwhile it gets a lower number in its bytes.
+"""
 
 import functools
+import re
 import tempfile
 from pathlib import Path
 
@@ -8,14 +12,26 @@ import harness
 from harness import BIN, ROOT, holds, until
 from harness.places import RELEASES
 
+SHARED = (ROOT / "packaging/old_daemons.sh").read_text()
+MAJOR, MINOR = map(int, re.search(r"(?m)^oldest_peer=(\d+)\.(\d+)", SHARED).groups())
+OLD = f"{MAJOR}.{MINOR - 1}.0"
+
+
+def version_of(programs):
+    return re.search(r"[\d.]+", harness.run(programs / "bellwether", "--version").out)[0]
+
 
 @functools.cache
 def too_old():
-    folder = Path(tempfile.mkdtemp(prefix=""))
+    folder, programs = Path(tempfile.mkdtemp(prefix="")), harness.release(RELEASES[0])
     for name in "bellwetherd", "bellwether":
-        (folder / name).write_bytes((harness.release(RELEASES[0]) / name).read_bytes().replace(b"0.12.0", b"0.11.0"))
+        (folder / name).write_bytes((programs / name).read_bytes().replace(version_of(programs).encode(), OLD.encode()))
         (folder / name).chmod(0o755)
     return folder
+
+
+def floor():
+    return next(each for each in map(harness.release, RELEASES) if version_of(each).startswith(f"{MAJOR}.{MINOR}."))
 
 
 def install(programs, *nodes):
@@ -26,7 +42,7 @@ def install(programs, *nodes):
 
 
 def named_by_installers(node):
-    script = (ROOT / "packaging/old_daemons.sh").read_text() + f"versions_known_to {node.daemon.pid} | too_old"
+    script = SHARED + f"versions_known_to {node.daemon.pid} | too_old"
     return node.run("sh", "-c", script, env={"bin": str(node.bin)}).out.splitlines()
 
 
@@ -51,14 +67,14 @@ class ARollThatSkipsReleases(_BesideOldVoters):
         a, _, c = self.hosts
         finding = until(lambda: [each for each in c.findings()[:1] if "b (" in each["sentence"]], "c names both")[0]
         self.assertEqual((finding["code"], finding["severity"]), ("version_too_old", "critical"))
-        self.assertIn("a (version 0.11.0) and b (version 0.11.0) are too old", finding["sentence"])
+        self.assertIn(f"a (version {OLD}) and b (version {OLD}) are too old", finding["sentence"])
         shown = c.cli("status", status=None).out
-        self.assertRegex(shown, r"(?m)^ *a +too old .*0\.11\.0")
+        self.assertRegex(shown, f"(?m)^ *a +too old .*{OLD}")
         self.assertEqual(shown.count("are too old"), 1, shown)
         self.assertNotRegex(shown, "start the (missing|daemon of)|never heard")
         self.assertNotEqual(c.cli("status", "--ready", status=None).status, 0)
-        self.assertIn("(a): its daemon (version 0.11.0) is too old", c.log())
-        self.assertEqual(named_by_installers(c), ["0.11.0 a", "0.11.0 b"])
+        self.assertIn(f"(a): its daemon (version {OLD}) is too old", c.log())
+        self.assertEqual(named_by_installers(c), [f"{OLD} a", f"{OLD} b"])
         self.assertEqual(self.service.working(on=a).token, self.first.token)
 
     def test_it_doubles_no_work_if_the_operator_goes_on(self):
@@ -71,9 +87,9 @@ class ARollThatSkipsReleases(_BesideOldVoters):
             node.until_ready()
 
     def test_the_way_out_through_a_release_that_takes_both(self):
-        """The floor stands in for 0.14.0, which is not built. Both form one mesh with each earlier release."""
         a, b, c = self.hosts
-        for programs in harness.release(RELEASES[0]), BIN:
+        self.assertIn(f"bring all hosts to {MAJOR}.{MINOR}.0 first", c.until_finding("version_too_old")["remedy"])
+        for programs in floor(), BIN:
             for node in c, b, a:
                 install(programs, node)
                 node.until_ready()
@@ -111,10 +127,10 @@ class Workers(_BesideOldVoters):
         worker.bin = too_old()
         worker.start()
         service = mesh.job("indexer").run_on(worker)
-        self.assertIn("w (version 0.11.0)", a.until_finding("worker_too_old")["sentence"])
+        self.assertIn(f"w (version {OLD})", a.until_finding("worker_too_old")["sentence"])
         holds(lambda: [each["code"] for each in a.findings()] == ["worker_too_old"], "it is told once", 3)
         self.assertEqual(service.acts(), [])
-        self.assertEqual(named_by_installers(a), ["0.11.0 the worker w"])
+        self.assertEqual(named_by_installers(a), [f"{OLD} the worker w"])
         install(BIN, worker)
         service.working(on=worker)
         until(lambda: not any(each["code"] == "worker_too_old" for each in a.findings()), "the finding ends")
@@ -122,7 +138,7 @@ class Workers(_BesideOldVoters):
     def test_a_new_worker_names_its_old_voters(self):
         worker = self.old_mesh(workers=4).worker("w")
         worker.start()
-        until(lambda: "c (version 0.11.0)" in worker.findings()[0]["sentence"], "it names the voters first")
+        until(lambda: f"c (version {OLD})" in worker.findings()[0]["sentence"], "it names the voters first")
         self.assertNotIn("firewall", worker.cli("status", status=None).out)
 
 

@@ -2,8 +2,8 @@
 # Usage: tests/support/build_releases.sh DIRECTORY [COMMIT...]
 #
 # Builds the programs of each commit into DIRECTORY/COMMIT/bin, unless they are there. The tests of upgrades find them
-# through BELLWETHER_RELEASES=DIRECTORY. Without a commit, it builds the two of releases.txt: the floor, which is the
-# oldest release that a node accepts as a peer, and the last release.
+# through BELLWETHER_RELEASES=DIRECTORY. Without a commit, it builds the two of releases.txt: the last release, and
+# the minor release before it, which plays a daemon that is too old.
 set -euo pipefail
 directory=$(realpath -m "${1:?name the directory for the programs}")
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
