@@ -122,7 +122,7 @@ groups:
         expr: |
           group by (job, code) (bellwether_finding{code=~"disk_full|disk_fails|slow_disk|new_disk|connection_fails"}
             or bellwether_finding{code=~"time_differs|node_crashes|limit_near|state_deleted|revoke_ignored|host_trouble"}
-            or bellwether_finding{code=~"holder_silent|workers_miss_voter|workers_full"})
+            or bellwether_finding{code=~"holder_silent|inner_lock_waits|workers_miss_voter|workers_full"})
         for: 2m
         labels: {severity: warning}
         annotations:

@@ -143,6 +143,7 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
     if (const auto* wrong = std::get_if<Mistake>(&read)) return error(400, wrong->code, wrong->text);
     auto& wish = std::get<session::Campaign>(read);
     wish.election = election;
+    wish.is_inner = request.is_inner_lock;
     if (wish.shards != 0) {
         const std::string objection = protocol::objection_to_shard(election, 0, wish.shards);
         if (!objection.empty()) return error(400, "bad_request", objection);

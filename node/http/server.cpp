@@ -150,6 +150,7 @@ struct HttpServer::Callbacks {
                             .host = in_lower_case(http_header(connection, MHD_HTTP_HEADER_HOST)),
                             .has_origin = http_header(connection, MHD_HTTP_HEADER_ORIGIN) != nullptr,
                             .stuck_after = in_lower_case(http_header(connection, "Stuck-After-Ms")),
+                            .is_inner_lock = in_lower_case(http_header(connection, "Inner-Lock")) == "1",
                             .body = exchange.body,
                             .connection = descriptor_of(connection),
                             .connected_at = beginning_of(connection),

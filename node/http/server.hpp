@@ -34,6 +34,7 @@ struct HttpRequest {
     std::string host;  // The header, in lower case; empty if there is none.
     bool has_origin{};  // The header, which browsers send with each POST.
     std::string stuck_after{};  // The header Stuck-After-Ms, in lower case; empty if there is none.
+    bool is_inner_lock{};  // It has the header `Inner-Lock: 1`.
     std::string body;
     int connection = -1;  // The descriptor, valid until the answer is returned.
     protocol::Time connected_at{};

@@ -20,8 +20,9 @@ constexpr std::size_t most_lock_sessions = 1024;
 
 constexpr const char* use_few_names = ": hash the entities onto a few names, such as order-0 to order-31";
 
-// Each of these two limits is a share of what is free, so that a host with much other work can still take a lock.
-std::string lack_of_elections(const LockLimits::Elections& elections, Duration lease) {
+// Each of these two limits is a share of what is free, so that a host with much other work can still take a lock. Inner
+// locks get a tenth more. Otherwise the outer locks could fill the share, and none of them would ever end.
+std::string lack_of_elections(const LockLimits::Elections& elections, const SessionJoin& wish, Duration lease) {
     std::size_t free_elections = max_elections;
     std::size_t lock_names = 0;
     for (const auto& [name, election] : elections) {
@@ -29,7 +30,8 @@ std::string lack_of_elections(const LockLimits::Elections& elections, Duration l
         free_elections -= std::min<std::size_t>(free_elections, 1);
         if (election.sessions().were_last_for_lock()) ++lock_names;
     }
-    if (lock_names <= free_elections) return "";
+    const std::size_t room = free_elections + lock_names;
+    if (lock_names <= room / 2 + (wish.is_inner ? room / 10 : 0)) return "";
     return "the locks of this host use " + amount(lock_names, "name") +
            ", and must leave the other elections to other work" + use_few_names;
 }
@@ -48,8 +50,10 @@ std::string lack_of_sessions(const LockLimits::Elections& elections, const Sessi
     }
     const std::size_t room = free_sessions + calls;
     const std::size_t share = std::min(room - room / 5, most_lock_sessions);
-    // The calls of one name count twice, so that a busy lock leaves room for the other locks, too.
-    if (calls + of_name < share || calls == 0) return "";
+    // The calls of one name count twice, so that a busy lock leaves room for the other locks, too. That does not hold
+    // against an inner call, because a drain may keep the others of its name waiting until it has ended.
+    const bool has_room = wish.is_inner ? calls < share + share / 8 : calls + of_name < share;
+    if (has_room || calls == 0) return "";
     return amount(calls, "call") + " on this host " +
            (counts_holders ? "hold a lock or wait for one" : "wait for a lock") +
            ", and must leave the other sessions to other work: take locks from fewer threads or processes at once";
@@ -69,7 +73,7 @@ std::string LockLimits::admit(const SessionJoin& wish, bool is_declared, const H
         return "the locks over HTTP on this host begin at most " + std::to_string(lock_names_a_second) +
                " new names a second, after a burst of " + std::to_string(few_lock_names) + use_few_names;
     }
-    if (std::string lack = is_known ? "" : lack_of_elections(elections, host.params().lease); !lack.empty())
+    if (std::string lack = is_known ? "" : lack_of_elections(elections, wish, host.params().lease); !lack.empty())
         return lack;
     if (std::string lack = lack_of_sessions(elections, wish, free_sessions); !lack.empty()) return lack;
     if (is_new) paid_at_ = std::max(paid_at_, host.now) + time_for_a_lock_name;

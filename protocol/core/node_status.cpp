@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocol/base/shards.hpp"
+#include "protocol/core/inner_waits.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/core/stop_waits.hpp"
 #include "protocol/peers/hearsay.hpp"
@@ -180,6 +181,7 @@ SelfReport Node::report() const {
         if (election->keeps_service_from_its_name()) add("shard_name_taken", election->name().str());
     }
     if (const std::string jobs = awaited_jobs(); !jobs.empty()) add("stop_waits", jobs);
+    if (const std::string wait = inner_waits_->words(host_, elections_); !wait.empty()) add("inner_lock_waits", wait);
     if (const std::string work = own_work_->resting_work(host_.now, host_.is_worker()); !work.empty())
         add("job_failed", work);
     return all;

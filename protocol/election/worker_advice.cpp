@@ -14,19 +14,25 @@ namespace bellwether::protocol {
 
 namespace {
 
+struct NextWorker {
+    bool is_in_round{};  // False if each worker has had its turn since a node had one.
+    Incarnation life{};
+    friend auto operator<=>(const NextWorker&, const NextWorker&) = default;
+};
+
 // The worker to advise, normally `best`. But if a worker of the same eligibility and priority wants a lock, these
-// workers take turns: the next lower life after `last_turn` goes next, or else the highest. Otherwise the best worker
-// would get a busy lock every time (19.19).
-Incarnation next_in_turn(const Reception::Queue& queue, const Applicant& best, Incarnation last_turn) {
+// workers take turns in rounds, from the highest life to the lowest. Otherwise the best worker would get a busy lock
+// every time (19.19).
+NextWorker next_in_turn(const Reception::Queue& queue, const Applicant& best, Instance last_turn) {
     bool is_lock = false;
-    std::pair<bool, Incarnation> next{};
+    NextWorker next;
     for (const Applicant& worker : queue) {
         if (worker.is_for_shard) continue;
         if (!worker.is_heard || worker.eligible != best.eligible || worker.priority != best.priority) break;
         is_lock |= worker.is_for_lock;
-        next = std::max(next, {worker.life < last_turn, worker.life});
+        next = std::max(next, {last_turn.node != worker_id || worker.life < last_turn.incarnation, worker.life});
     }
-    return is_lock ? next.second : best.life;
+    return is_lock ? next : NextWorker{true, best.life};
 }
 
 }  // namespace
@@ -52,15 +58,17 @@ Incarnation Adviser::named_worker() const {
     return named != queue.end() && named->is_heard && named->eligible == Eligible::yes ? named_.life : Incarnation{};
 }
 
+// A voter without a vote advises no worker, so it calls none ready. It may know less than the others, and work would
+// stop for a worker whom no voter elects (21.14).
 void Adviser::note_ready_worker(Eligible own) {
     const Host& host = context_.host;
     const auto could_take_over = [&](const Applicant& worker) {
-        return facts_.takes_sessions && host.serves_workers() && worker.is_heard && worker.eligible == Eligible::yes &&
-               !worker.stands && !is_bound_to(worker.life);
+        return facts_.takes_sessions && host.serves_workers() && host.votes() && worker.is_heard &&
+               worker.eligible == Eligible::yes && !worker.stands && !is_bound_to(worker.life);
     };
     const Reception::Queue& queue = host.reception->queue(context_.election);
     const auto best = std::ranges::find_if(queue, could_take_over);
-    said_.ready = best == queue.end() || keeps_workers_from_shard(own) ? Priority{} : best->priority;
+    said_.ready = best == queue.end() || keeps_workers_out(own) ? Priority{} : best->priority;
     const ShardAdvice planned = host.reception->spreads.advice(context_.election);
     if (planned.is_trial && said_.ready > Priority{}) said_.ready = std::max(said_.ready, planned.priority);
 }
@@ -98,11 +106,11 @@ Incarnation Adviser::worker_to_advise(const Own& own) const {
         // for no move (22.4).
         return best.is_suspect && can_node_lead(own.eligible) ? Incarnation{} : best.life;
     }
-    if (!is_free() || host.now < own.heir_wait_until || keeps_workers_from_shard(own.eligible)) return {};
+    if (!is_free() || host.now < own.heir_wait_until || keeps_workers_out(own.eligible)) return {};
     if (best.life == Incarnation{}) {
         const auto first = std::ranges::find(queue, false, &Applicant::is_for_shard);
         if (first == queue.end() || !first->is_heard) return {};
-        best = {.life = next_in_turn(queue, *first, facts_.voter.vote().incarnation),
+        best = {.life = next_in_turn(queue, *first, facts_.voter.vote()).life,
                 .priority = first->eligible == Eligible::yes ? first->priority : Priority{}};
     }
     const Rank of_worker{best.priority, worker_id};
@@ -110,13 +118,16 @@ Incarnation Adviser::worker_to_advise(const Own& own) const {
     return goes_first || facts_.others.better_ranked(host, of_worker) > 0 ? Incarnation{} : best.life;
 }
 
-// Whether this voter gives the shard to no worker for now. A new set first waits for more workers, so that the first
-// one does not get all shards. Workers in a crash loop, or on which the work fails, get the shard only if no node can
-// take it (22.1, 22.5, 25.4).
-bool Adviser::keeps_workers_from_shard(Eligible own) const {
+// Whether this voter gives the work to no worker for now. A new set first waits for more workers, so that the first one
+// does not get all shards. Workers in a crash loop, or on which the work fails, get a shard only if no node can take
+// it (22.1, 22.5, 25.4). The same holds for a lock after a round of the workers, who win each tie of rank (19.19).
+bool Adviser::keeps_workers_out(Eligible own) const {
     const Host& host = context_.host;
     const ShardAdvice planned = host.reception->spreads.advice(context_.election);
-    if (planned.is_gathering || !planned.is_suspect) return planned.is_gathering;
+    const Reception::Queue& queue = host.reception->queue(context_.election);
+    const bool is_round_over = !queue.empty() && !queue.begin()->is_for_shard &&
+                               !next_in_turn(queue, *queue.begin(), facts_.voter.vote()).is_in_round;
+    if (planned.is_gathering || !(planned.is_suspect || is_round_over)) return planned.is_gathering;
     const bool is_led_by_worker = said_.token != Token{} && !said_.has_let_go;
     return !is_led_by_worker && can_node_lead(own);
 }

@@ -51,7 +51,7 @@ public:
 
 private:
     [[nodiscard]] Incarnation worker_to_advise(const Own& own) const;
-    [[nodiscard]] bool keeps_workers_from_shard(Eligible own) const;
+    [[nodiscard]] bool keeps_workers_out(Eligible own) const;
     // Whether this voter or another node could lead in place of a worker.
     [[nodiscard]] bool can_node_lead(Eligible own) const;
     [[nodiscard]] bool is_free() const { return facts_.voter.is_free() && facts_.voter.is_on_disk(context_.host); }

@@ -125,6 +125,7 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (campaign.stands_back) map.field("stands_back", true);
     if (campaign.reports_start) map.field("reports_start", true);
     if (campaign.is_lock) map.field("lock", true);
+    if (campaign.is_inner) map.field("inner", true);
     write_span(map, "grace_ms", campaign.grace);
     if (campaign.shards == 0) return;
     map.field("shards", campaign.shards);
@@ -157,6 +158,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("stands_back", campaign.stands_back)) return "stands_back must be true or false";
     if (!map.read("reports_start", campaign.reports_start)) return "reports_start must be true or false";
     if (!map.read("lock", campaign.is_lock)) return "lock must be true or false";
+    if (!map.read("inner", campaign.is_inner)) return "inner must be true or false";
     if (campaign.is_lock && (campaign.is_service || map.has("shards") || is_call(map))) {
         return "a lock is no service, shard or scheduled job";
     }

@@ -63,6 +63,9 @@ struct Campaign {
     bool reports_start{};  // It says `started` at the first sign of life of each run. A trial counts from then.
     bool reports_end{};  // It tells at once how each run has ended. Only HTTP needs a word for it.
     bool is_lock{};  // Its work ends by itself, so a drain, a transfer or a pause waits for that end.
+    // With `is_lock`: the caller is inside another lock, and the outermost one is still held. So a drain or a stop,
+    // which waits for that outer lock, grants this one.
+    bool is_inner{};
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 

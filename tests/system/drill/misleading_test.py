@@ -205,5 +205,17 @@ class SilentHolders(harness.TestCase):
         b.cli("run", "--election", "stock", "--lock", "--", "true")
 
 
+class InnerLocks(harness.TestCase):
+    @fault("inner_lock_waits", r'work on a cannot get an inner lock.*holds "stock", and waits for "ledger"',
+           "end that pause or drain until the holder has finished", "HostAtRisk", work="")
+    def test_the_inner_lock_of_a_holder_is_paused(stage, a, b, c):
+        a.cli("pause", "--force", "ledger")
+        holder = a.spawn("bellwether", "run", "--election", "stock", "--lock", "--",
+                         "bellwether", "run", "--election", "ledger", "--lock", "--", "true")
+        yield
+        a.cli("resume", "ledger")
+        assert holder.wait() == 0
+
+
 if __name__ == "__main__":
     harness.main()

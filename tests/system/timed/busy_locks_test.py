@@ -41,7 +41,7 @@ class Turns(_Busy):
         lines = journal.read_text().split()
         self.assertEqual(lines[::2], lines[1::2], "two steps have overlapped")
         turns = Counter(lines[:120:2])
-        self.assertGreaterEqual(min(turns[host.name] for host in hosts), 15, turns)
+        self.assertGreaterEqual(min(turns[host.name] for host in hosts), 45 // len(hosts), turns)
 
     def test_each_voter_gets_a_quarter(self):
         self.start_mesh(workers=0)
@@ -50,6 +50,18 @@ class Turns(_Busy):
     def test_each_worker_gets_a_quarter(self):
         self.start_mesh(workers=3)
         self.expect_turns(self.workers)
+
+    def test_voters_get_their_turns_beside_workers(self):
+        self.start_mesh(workers=2)
+        self.expect_turns(self.voters[:2] + self.workers)
+
+    def test_a_transfer_between_two_holders_is_not_refused_for_lack_of_a_leader(self):
+        self.start_mesh(workers=2)
+        callers = [self.call_until_stop(host, *lock("db"), "sleep", "0.03") for host in (self.voters[1], *self.workers)]
+        until(lambda: self.voters[0].election("db").get("leader_changes", 0) > 3, "the lock is busy")
+        for _ in range(20):
+            self.assertNotRegex(self.voters[0].cli("transfer", "b", "db", status=None).text, "unknown_leader|not_leader")
+        self.end(callers)
 
 
 class Reports(_Busy):

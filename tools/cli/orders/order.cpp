@@ -10,6 +10,7 @@
 #include "client/clock.hpp"
 #include "client/control.hpp"
 #include "node/config/config_error.hpp"
+#include "protocol/findings/findings.hpp"
 #include "protocol/findings/phrases.hpp"
 #include "protocol/local/local_codec.hpp"
 #include "tools/cli/exit_status.hpp"
@@ -75,13 +76,40 @@ bool was_undrained(const OrderOptions& options) {
     return reply != nullptr && !reply->status.draining;
 }
 
+// Whether a transfer was refused only because it came between two holders of a lock. A host cannot always tell a lock
+// from other work then, so this covers all work that is not known to need a leader.
+bool may_be_between_holders(const protocol::ControlReply& refusal, const OrderOptions& options) {
+    const bool has_no_leader = refusal.reason == "unknown_leader" || refusal.reason == "not_leader";
+    if (!has_no_leader && refusal.reason != "busy") return false;
+    const auto answer = read_status(daemon_for(options), answer_timeout, options.election);
+    const auto* reply = std::get_if<StatusReply>(&answer);
+    const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(options.election);
+    return election != nullptr && election->candidate == protocol::Candidacy::session && !election->required &&
+           election->service == protocol::Service::no && election->shards == 0 && !election->is_paused;
+}
+
+// The first answer to an order. A transfer is repeated until it meets a holder.
+protocol::Frame first_reply_to(const std::string& type, const OrderOptions& options) {
+    constexpr int ask_again_ms = 20;
+    constexpr std::chrono::milliseconds longest_gap{2000};
+    const protocol::Time give_up_at = client::now() + std::min(longest_gap, options.timeout);
+    for (;;) {
+        protocol::Frame frame = reply_to(type, options);
+        const auto reply = protocol::decode_reply(frame);
+        if (type != "transfer" || !reply || client::now() >= give_up_at || !may_be_between_holders(*reply, options))
+            return frame;
+        (void)::poll(nullptr, 0, ask_again_ms);
+    }
+}
+
 // A scheduled job or a lock may last for hours, so the daemon answers at once, and is asked again until its end.
 protocol::Frame reply_after_job(const std::string& type, const OrderOptions& options) {
     constexpr int ask_again_ms = 200;
     const protocol::Time give_up_at = options.has_timeout ? client::now() + options.timeout : protocol::never;
     bool was_not_eligible = false;
+    protocol::Time look_at = protocol::long_ago;
     for (bool has_waited = false;; has_waited = true) {
-        protocol::Frame frame = reply_to(type, options);
+        protocol::Frame frame = has_waited ? reply_to(type, options) : first_reply_to(type, options);
         const auto reply = protocol::decode_reply(frame);
         if (reply && has_waited && (reply->reason == "not_leader" || reply->reason == "unknown_leader")) {
             return protocol::encode_reply(
@@ -97,6 +125,11 @@ protocol::Frame reply_after_job(const std::string& type, const OrderOptions& opt
             if (reply->is_lock)
                 run::say_once("note: a lock inside a service ends with that service, which this drain stops");
             run::say_once(do_not_wait_for_yourself);
+            if (client::now() >= look_at) {
+                look_at = client::now() + std::chrono::seconds{1};
+                const auto answer = read_status(daemon_for(options), answer_timeout);
+                if (const auto* known = std::get_if<StatusReply>(&answer)) tell_of_inner_waits(known->status);
+            }
         }
         (void)::poll(nullptr, 0, ask_again_ms);
         if (type.starts_with("drain") && was_undrained(options)) {
@@ -166,6 +199,12 @@ void name_work_that_stays(const protocol::Status& status, const std::string& typ
 }
 
 }  // namespace
+
+void tell_of_inner_waits(const protocol::Status& status) {
+    for (const protocol::Finding& finding : protocol::findings(status)) {
+        if (finding.code == "inner_lock_waits") run::say_once("warning: " + finding.sentence + "; " + finding.remedy);
+    }
+}
 
 int give_order(const std::string& type, const OrderOptions& options) {
     const protocol::Frame frame =

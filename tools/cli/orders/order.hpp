@@ -8,6 +8,7 @@
 #include <CLI/CLI.hpp>
 
 #include "protocol/messages/local_messages.hpp"
+#include "protocol/status/status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
 
 namespace bellwether::cli {
@@ -31,6 +32,9 @@ struct OrderOptions : ElectionOptions {
 void add_order_options(CLI::App& app, OrderOptions& options);
 // The same for an order that moves work, and so waits for that work to stop.
 void add_handover_options(CLI::App& app, OrderOptions& options);
+
+// For a command that waits for a holder: says once which holders wait for an inner lock in turn, and what to do.
+void tell_of_inner_waits(const protocol::Status& status);
 
 // Returns exit status 0 if it was done, 1 if it was refused or not answered in time, and 4 if no daemon was reached.
 [[nodiscard]] int give_order(const std::string& type, const OrderOptions& options);

@@ -67,7 +67,7 @@ struct StopWait {
 
 // Work may take hours to end, so the daemon is asked again and again.
 protocol::ControlReply await_stop(const MeshOrder& order, const protocol::ElectionName& name, const StopWait& wait) {
-    for (protocol::Duration turn = 1s;; turn = 10s) {
+    for (protocol::Duration turn = 1s;;) {
         protocol::ControlReply reply = order.ask(wait.question(name, turn));
         const bool may_come = reply.reason == "still_runs" || (reply.reason == "no_majority" && turn == 1s);
         if (!may_come || client::now() >= wait.give_up_at) return reply;
@@ -75,6 +75,9 @@ protocol::ControlReply await_stop(const MeshOrder& order, const protocol::Electi
         run::say_once("waiting for " + what_still_runs(status, name) + "; the pause stays if you do not wait");
         const protocol::ElectionStatus* election = status.find(name);
         if (election != nullptr && election->is_lock) run::say_once(do_not_wait_for_yourself);
+        tell_of_inner_waits(status);
+        // A lock or a job may come to wait for an inner lock, and the operator should hear of that soon.
+        turn = election != nullptr && (election->is_lock || status.is_scheduled(*election)) ? 2s : 10s;
     }
 }
 

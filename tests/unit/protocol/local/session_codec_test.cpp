@@ -32,7 +32,7 @@ std::vector<FromProcess> one_of_each_process_message() {
             Alive{},
             Alive{.condition = Condition{.health = Health::fails, .text = "no licence"}},
             Revoked{.token = {8001}},
-            Campaign{.is_lock = true},
+            Campaign{.is_lock = true, .is_inner = true},
             Resign{}};
 }
 
@@ -116,7 +116,7 @@ TEST(ProcessMessages, HaveTheKeysOfTheContract) {
                    "\n"
                    R"({"v":1,"type":"revoked","token":8001})"
                    "\n"
-                   R"({"v":1,"type":"campaign","election":"default","lock":true})"
+                   R"({"v":1,"type":"campaign","election":"default","lock":true,"inner":true})"
                    "\n"
                    R"({"v":1,"type":"resign"})"
                    "\n");
