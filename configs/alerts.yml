@@ -104,7 +104,7 @@ groups:
       - alert: BellwetherWorkInterrupted
         expr: |
           group by (job, code) (last_over_time(bellwether_finding{severity!="info",
-            code=~"job_killed|job_froze|job_failed|job_died|grace_too_short|last_run_failed|lease_lost|leader_died"}[5m]))
+            code=~"job_killed|job_froze|job_failed|job_died|grace_too_short|cut_short|last_run_failed|lease_lost|leader_died"}[5m]))
         labels: {severity: warning}
         annotations:
           summary: "A fault has interrupted the work of {{ $labels.job }}: {{ $labels.code }}"

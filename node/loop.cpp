@@ -25,11 +25,6 @@ namespace {
 
 constexpr Duration tidy_every = 5s;
 constexpr Duration inspect_every = 200ms;
-constexpr Duration leaving_allowance = 5s;  // Added to the time for the hand-over itself.
-
-// How long a stop lets jobs and locks go on if no service manager can be asked for time. Any other supervisor may kill
-// the daemon after 10 s, as Docker does, and the usual grace of `run` must fit in before that.
-constexpr Duration wait_without_manager = 4s;
 
 // From the end of the quarantine until the peers have heard of it, and so count on this voter in a hand-over.
 constexpr Duration time_to_be_heard = 100ms;
@@ -41,32 +36,20 @@ constexpr Duration time_to_send_last_messages = 20ms;
 // Some platforms send a stop signal to the process and another one to its group.
 constexpr Duration one_signal_within = 1s;
 
-// After a second stop signal. By then the leases have expired, unless they are long.
-constexpr Duration longest_without_handover = 1s;
-
 constexpr std::size_t max_slow_requests = 4096;
 
 // The id of a command that no client has sent.
 constexpr std::uint64_t own_command = 0;
-
-Duration longest_handover(const protocol::Status& status) {
-    Duration longest{};
-    for (const protocol::ElectionStatus& election : status.elections)
-        longest = std::max(longest, election.handover_time);
-    return longest;
-}
 
 bool is_message_to_hosts(const protocol::Core::Effect& effect) {
     const auto* action = std::get_if<protocol::Action>(&effect);
     return std::get_if<protocol::Publish>(action) != nullptr || std::get_if<protocol::Send>(action) != nullptr;
 }
 
-std::string request_for_time(Duration time) { return "EXTEND_TIMEOUT_USEC=" + std::to_string(time / 1us); }
-
 }  // namespace
 
 Loop::Loop(protocol::Setup setup, const Parts& parts)
-    : parts_(parts), setup_(std::move(setup)), decisions_(setup_.self), now_(clock_now()) {
+    : parts_(parts), setup_(std::move(setup)), decisions_(setup_.self), stop_watch_(parts.supervisor), now_(clock_now()) {
     decisions_.name_nodes(setup_);
     if (parts_.supervisor.watchdog()) next_watchdog_ = now_;
     parts_.station.watch_with(poller_);
@@ -94,7 +77,7 @@ Loop::End Loop::run() {
             if (dynamic_cast<const DatabaseError*>(&failure) != nullptr) failed_vote_ = failure.what();
             next_inspection_ = protocol::long_ago;
             inspect();  // So that the last heartbeats say why.
-            if (!is_leaving()) begin_shutdown(true);
+            ask_to_stop(protocol::StopKind::failure);
             due_ = now_;  // For the rest of the turn.
         }
     }
@@ -155,12 +138,12 @@ void Loop::take_signals() {
         if (*signal == SIGCONT) continue;  // Only the history wants to know.
         if (*signal == SIGHUP) {
             (void)parts_.station.reload({});
-        } else if (is_leaving()) {
-            if (now_ >= told_to_stop_at_ + one_signal_within) hurry();
-        } else {
+        } else if (*signal == SIGQUIT && parts_.waits_for_work) {
+            ask_to_stop(protocol::StopKind::restart);
+        } else if (now_ >= told_to_stop_at_ + one_signal_within) {
+            if (told_to_stop_at_ != protocol::long_ago) spdlog::warn("told to stop again: the present wait ends");
             told_to_stop_at_ = now_;
-            spdlog::info("{} was told to stop: it hands over whatever it leads, and then exits", setup_.own().name);
-            begin_shutdown(false);
+            ask_to_stop(parts_.waits_for_work ? protocol::StopKind::signal : protocol::StopKind::at_once);
         }
     }
 }
@@ -209,17 +192,15 @@ void Loop::take_local() {
 void Loop::keep_deadlines() {
     if (parts_.core.next_deadline() <= now_) step(protocol::Deadline{});
     parts_.station.settle(*this);
-    if (waits_end_at_ <= now_) {
-        waits_end_at_ = protocol::never;
-        plan_end_of_shutdown({});  // A lock that was granted meanwhile may have a longer grace.
-    }
+    stop_watch_.follow(now_, parts_.core.stop(), [this] { return time_for_handover(); });
+    const bool is_forced = parts_.core.stop().ends_grace();
     if (leaves_at_ <= now_) {
-        end_ = restarts_ ? End::outlived : is_hurried_ ? End::forced : End::left;
-    } else if (shutdown_due_ <= now_) {
+        end_ = restarts_ ? End::outlived : is_forced ? End::forced : End::left;
+    } else if (stop_watch_.is_overdue(now_)) {
         spdlog::error(
             "the hand-over has not finished in time: exiting without it; the other nodes must wait for the lease to "
             "expire");
-        end_ = is_hurried_ ? End::forced : End::overdue;
+        end_ = is_forced ? End::forced : End::overdue;
     }
     if (ready_at_ <= now_) {
         ready_at_ = protocol::never;
@@ -234,7 +215,7 @@ void Loop::keep_deadlines() {
         (void)heap_.tidy();
         parts_.local_api.stay_reachable();
     }
-    due_ = std::min({parts_.core.next_deadline(), leaves_at_, waits_end_at_, shutdown_due_, ready_at_, next_watchdog_});
+    due_ = std::min({parts_.core.next_deadline(), leaves_at_, stop_watch_.deadline(), ready_at_, next_watchdog_});
 }
 
 // As a rule after the messages and announcements of the turn, so that they do not wait. A peer that has come or gone is
@@ -245,50 +226,29 @@ void Loop::write_log() {
         protocol::Status brief = parts_.core.brief_status(now_, {});
         parts_.station.add_connections_to(brief);
         mesh_log_.see(brief);
-        if (waits_end_at_ != protocol::never) log_wait_for_work(brief.report);
+        if (is_leaving()) stop_watch_.tell_of_wait(brief.report);
     }
     decisions_.write([this](const protocol::RoleChange& change) { return parts_.station.will_log(change); });
 }
 
-void Loop::begin_shutdown(bool is_broken) {
-    const bool waits = parts_.waits_for_work && !is_broken;
-    const Duration for_jobs = parts_.supervisor.listens() ? protocol::longest_wait_at_stop : wait_without_manager;
-    if (waits) waits_end_at_ = now_ + protocol::longest_wait_at_stop;
-    plan_end_of_shutdown(waits ? protocol::longest_wait_at_stop : 0s);
-    step(protocol::Command{.id = own_command,
-                           .kind = protocol::CommandKind::shutdown,
-                           .hold = waits ? for_jobs : 0s,
-                           .is_broken = is_broken});
+void Loop::ask_to_stop(protocol::StopKind kind) {
+    const std::string& name = setup_.own().name;
+    if (kind == protocol::StopKind::restart && !is_leaving()) {
+        spdlog::info("{} was told to stop once its jobs and locks have ended", name);
+    } else if (kind != protocol::StopKind::restart && !failure_ && !parts_.core.stop().has_begun()) {
+        spdlog::info("{} was told to stop: it hands over whatever it leads, and then exits", name);
+    }
+    step(protocol::Command{.id = own_command, .kind = protocol::CommandKind::shutdown, .stop = kind});
     next_look_at_mesh_ = now_;
 }
 
-// The last hand-over may begin only after `wait`.
-void Loop::plan_end_of_shutdown(Duration wait) {
-    // Work that does not stop in time may act until its last deadline, which is up to a lease later (17.8).
-    const Duration longest =
-        wait + longest_handover(parts_.core.status(moment())) + setup_.params.lease + leaving_allowance;
-    // Without this, the service manager may kill the daemon during a hand-over that takes longer than its own timeout.
-    parts_.supervisor.tell("STOPPING=1\nSTATUS=\n" + request_for_time(longest + leaving_allowance));
-    shutdown_due_ = now_ + longest;
-}
-
-void Loop::log_wait_for_work(const protocol::SelfReport& report) {
-    std::vector<protocol::Trouble> awaited = report.troubles;
-    std::erase_if(awaited, [](const auto& each) { return each.code != "stop_waits" && each.code != "revoke_ignored"; });
-    for (const protocol::Trouble& work : awaited) {
-        if (std::ranges::count(awaited_work_, work) > 0) continue;
-        spdlog::info("the stop waits, because {}; a second stop signal ends this wait", work.text);
-        parts_.supervisor.tell("STATUS=The stop waits, because " + work.text);
-    }
-    awaited_work_ = std::move(awaited);
-}
-
-void Loop::hurry() {
-    if (std::exchange(is_hurried_, true)) return;
-    spdlog::warn("told to stop a second time: exiting without waiting for processes to stop");
-    waits_end_at_ = protocol::never;
-    shutdown_due_ = std::min(shutdown_due_, now_ + longest_without_handover);
-    step(protocol::Command{.id = own_command, .kind = protocol::CommandKind::shutdown});
+// Work that does not stop in time may act until its last deadline, which is up to a lease later (17.8).
+Duration Loop::time_for_handover() const {
+    Duration longest{};
+    const protocol::Status status = parts_.core.status(moment());
+    for (const protocol::ElectionStatus& election : status.elections)
+        longest = std::max(longest, election.handover_time);
+    return longest + setup_.params.lease;
 }
 
 void Loop::step(const Event& event) {

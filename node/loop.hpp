@@ -21,6 +21,7 @@
 #include "node/os/service_manager.hpp"
 #include "node/service.hpp"
 #include "node/station.hpp"
+#include "node/stop_watch.hpp"
 #include "protocol/core/core.hpp"
 
 namespace bellwether::node {
@@ -43,7 +44,7 @@ public:
     enum class End : std::uint8_t {
         left,  // Stopped by a signal, after handing over all leadership and keeping all promises.
         overdue,  // Stopped by a signal, but the hand-over took too long.
-        forced,  // Stopped by a second signal, which leaves processes no time to stop.
+        forced,  // Stopped by a further signal, which leaves processes no time to stop.
         outlived,  // Peers know a later incarnation of this node, or a worker is stranded: a new one must start.
     };
 
@@ -68,11 +69,9 @@ private:
     void perform_all(const protocol::Core::Effects& effects) override;
     void change(protocol::Setup setup, const HealthCheck& check) override;
     [[nodiscard]] protocol::jobs::Moment moment() const override { return {now_, time_of_day_}; }
-    void begin_shutdown(bool is_broken);
-    void plan_end_of_shutdown(protocol::Duration wait);
-    void log_wait_for_work(const protocol::SelfReport& report);
-    void hurry();
-    [[nodiscard]] bool is_leaving() const { return shutdown_due_ != protocol::never; }
+    void ask_to_stop(protocol::StopKind kind);
+    [[nodiscard]] protocol::Duration time_for_handover() const;
+    [[nodiscard]] bool is_leaving() const { return parts_.core.stop().is_asked(); }
 
     void perform(const protocol::Decision& decision);
     void perform(const protocol::RoleChange& change);
@@ -98,6 +97,7 @@ private:
     protocol::Setup setup_;  // As the core was told last.
     Alarm alarm_;
     DecisionLog decisions_;
+    StopWatch stop_watch_;
     MeshLog mesh_log_;
     LoopTimes times_;
     std::uint64_t long_pauses_ = 0;  // Of more than a third of the lease.
@@ -111,9 +111,6 @@ private:
     protocol::Time due_ = protocol::never;  // The latest time for the next turn.
     protocol::Time leaves_at_ = protocol::never;  // When the loop ends, once the node has left.
     bool restarts_ = false;  // Whether the node starts again with a new incarnation at that time.
-    protocol::Time shutdown_due_ = protocol::never;  // The latest time for a shutdown to finish.
-    protocol::Time waits_end_at_ = protocol::never;  // When a shutdown waits for running work no longer.
-    std::vector<protocol::Trouble> awaited_work_;  // For which a shutdown waits, as logged last.
     protocol::Time ready_at_ = protocol::never;  // When the service manager is told that the start is over.
     protocol::Time next_watchdog_ = protocol::never;
     // Needs no wake-up of its own: the next turn after this time does it.
@@ -125,8 +122,7 @@ private:
     std::string failed_vote_;  // Why a vote could not be written.
     bool more_to_read_ = false;
     std::exception_ptr failure_;  // The reason to end.
-    protocol::Time told_to_stop_at_ = protocol::long_ago;
-    bool is_hurried_ = false;
+    protocol::Time told_to_stop_at_ = protocol::long_ago;  // By the last signal that has counted.
     std::optional<End> end_;
 };
 

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocol/base/shards.hpp"
+#include "protocol/election/kill_text.hpp"
 #include "protocol/history/sentence.hpp"
 
 namespace bellwether::node {
@@ -26,7 +27,7 @@ std::set<const AccountRow*> rows_that_must_stay(const std::vector<AccountRow>& r
 bool tells_of_fault(const protocol::Account& account) {
     const auto is_bad = [](protocol::Cause cause) { return cause != protocol::Cause::unknown && !is_planned(cause); };
     return is_bad(account.cause) || is_bad(account.session_end) || account.process_died ||
-           account.killed_after > protocol::Duration{};
+           is_worth_report(account.killed_after, account.overrun);
 }
 
 // Often only the host that led knows of the fault, so one account of the last change is enough.

@@ -32,6 +32,10 @@ std::optional<std::uint64_t> whole_number(std::string_view text) {
 
 }  // namespace
 
+std::string request_for_time(protocol::Duration time) {
+    return "EXTEND_TIMEOUT_USEC=" + std::to_string(time / std::chrono::microseconds{1});
+}
+
 bool names_this_process(const char* variable) {
     return whole_number(environment_value(variable)) == static_cast<std::uint64_t>(::getpid());
 }

@@ -37,6 +37,9 @@ private:
     std::string why_not_fed_;
 };
 
+// The words with which a start or a stop asks for so much more time.
+[[nodiscard]] std::string request_for_time(protocol::Duration time);
+
 // Whether a variable such as LISTEN_PID holds the pid of this process, and nothing else.
 [[nodiscard]] bool names_this_process(const char* variable);
 

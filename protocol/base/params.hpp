@@ -96,7 +96,9 @@ inline constexpr Duration max_pause = std::chrono::days{365};  // The longest `-
 inline constexpr std::size_t max_pause_reason = 240;  // Bytes.
 inline constexpr Duration default_hold = 60s;
 inline constexpr Duration max_grace = 1h;  // A longer one needs a handover_timeout in the file.
-inline constexpr Duration longest_wait_at_stop = 5min;  // From the stop signal, apart from the grace (11.18, 11.19).
+// A supervisor may kill the daemon after 10 s, as Docker does, and the usual grace of `run` must fit in before that.
+inline constexpr Duration time_for_jobs_at_stop = 4s;
+inline constexpr Duration longest_wait_at_stop = 5min;  // From the first signal, apart from the grace (11.20).
 inline constexpr Duration publish_spacing = 1ms;  // At most one heartbeat in this time.
 inline constexpr Duration idle_announcement = 1s;  // How often a node that does not lead repeats what it knows.
 inline constexpr Duration unheard_announcement = 8s;  // The same for a shard of another host, while no process listens.

@@ -3,8 +3,10 @@
 // What a daemon finds wrong with its own host. It tells the other nodes, so that the status of each shows it. No rule
 // of an election goes by it.
 
+#include <algorithm>
 #include <cstddef>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "protocol/base/types.hpp"
@@ -26,6 +28,9 @@ struct SelfReport {
     std::vector<NodeId> unreached{};  // Their heartbeats arrive, and the connection to their vote port fails.
     std::vector<Trouble> troubles{};
 
+    [[nodiscard]] bool has(std::string_view code) const {
+        return std::ranges::any_of(troubles, [&](const Trouble& trouble) { return trouble.code == code; });
+    }
     friend bool operator==(const SelfReport&, const SelfReport&) = default;
 };
 

@@ -11,6 +11,8 @@
 #include <string>
 #include <string_view>
 
+#include "protocol/base/time.hpp"
+
 namespace bellwether::protocol {
 
 template <class Tag, std::unsigned_integral Rep>
@@ -89,6 +91,10 @@ enum class Overrun : std::uint8_t {
 };
 
 [[nodiscard]] std::string_view to_string(Overrun overrun);
+// An interruption without a span: the stop of its daemon has cut the work short, and no grace would have helped (11.22).
+[[nodiscard]] inline bool is_cut_short(Duration killed_after, Overrun overrun) {
+    return killed_after == Duration{} && overrun == Overrun::interrupted;
+}
 
 // Why the present leadership, or its absence, is so. The word travels in heartbeats and announcements.
 enum class Reason : std::uint8_t {

@@ -49,6 +49,7 @@ public:
     }
     // The elections with a leader or a candidate, the services, and the scheduled jobs on record.
     [[nodiscard]] std::set<ElectionName> names_in_use(Time now) const;
+    [[nodiscard]] const DaemonStop& stop() const { return machine_.stop(); }
     [[nodiscard]] std::vector<Held> held() const { return machine_.held(); }
     [[nodiscard]] std::vector<ListedWorker> workers(jobs::Moment now) const;
 

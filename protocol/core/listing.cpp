@@ -5,8 +5,8 @@
 #include "protocol/base/shards.hpp"
 #include "protocol/base/wording.hpp"
 #include "protocol/core/node.hpp"
-#include "protocol/core/stop_waits.hpp"
 #include "protocol/msgpack/map_writer.hpp"
+#include "protocol/peers/stopping.hpp"
 #include "protocol/status/workers.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/names.hpp"
@@ -43,7 +43,7 @@ std::vector<WorkerObstacle> obstacles_of(const Life& life, const Host& host, Tim
     const bool has_begun = now >= life.came + time_for_links;
     const bool lacks_links = !host.quorum.reached([&](NodeId voter) { return life.reaches(voter); });
     if (lacks_links && now >= life.links_since + time_for_links) all.push_back({WorkerFault::no_majority});
-    if (last.draining && !waits_to_stop(last)) all.push_back({WorkerFault::drained});
+    if (is_drained(last)) all.push_back({WorkerFault::drained});
     if (last.unfit && has_begun) all.push_back({WorkerFault::unfit});
     const bool is_hindered = !all.empty();
     for (const WorkReport& work : life.works) {
@@ -110,7 +110,7 @@ std::vector<ListedWorker> Node::workers(Time now) const {
                             .route = life.route,
                             .version = last.version,
                             .started_unix_us = life.started.value,
-                            .draining = last.draining,
+                            .draining = is_drained(last),
                             .unfit = last.unfit,
                             .leaving = last.leaving,
                             .obstacles = obstacles_of(life, host_, now, crashes[life.name])};

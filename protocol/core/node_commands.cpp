@@ -63,7 +63,7 @@ std::string kills_among(const auto& elections) {
 void Node::on(const Command& command) {
     if (involves_worker(command)) return give_order(command);
     switch (command.kind) {
-        case CommandKind::shutdown: return begin_stop(command);
+        case CommandKind::shutdown: return take_stop(command.stop);
         case CommandKind::undrain: return undrain(command);
         case CommandKind::drain: return drain(command);
         case CommandKind::pause:

@@ -115,9 +115,7 @@ Time Node::shared_deadline() const {
     if (host_.stores()) next = std::min(next, host_.recovery.next_deadline(host_.now));
     if (host_.stands_aside()) next = std::min(next, next_look_at_other_mesh(host_));
     if (host_.draining()) next = std::min(next, host_.drained_until);
-    if (host_.awaits_jobs()) next = std::min(next, host_.stop.jobs_until);
-    if (host_.awaits_steps()) next = std::min(next, host_.stop.steps_until);
-    return next;
+    return std::min(next, host_.stop.next_deadline(host_.now));
 }
 
 }  // namespace bellwether::protocol

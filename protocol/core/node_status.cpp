@@ -7,8 +7,8 @@
 #include "protocol/base/shards.hpp"
 #include "protocol/core/inner_waits.hpp"
 #include "protocol/core/node.hpp"
-#include "protocol/core/stop_waits.hpp"
 #include "protocol/peers/hearsay.hpp"
+#include "protocol/peers/stopping.hpp"
 #include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/own_work.hpp"
@@ -67,8 +67,8 @@ PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
         .votes = peer.last.votes,
         .quarantine = peer.last.quarantine,
         .new_state = peer.last.new_state,
-        .leaving = peer.last.leaving || waits_to_stop(peer.last),
-        .draining = peer.last.draining && !waits_to_stop(peer.last),
+        .leaving = is_stopping(peer.last),
+        .draining = is_drained(peer.last),
         .unfit = peer.last.unfit,
         .same_membership = host.is_same_membership(peer.last.membership) && !host.is_of_other_mesh(peer.last),
         .same_config = peer.last.config_hash == host.setup.config_hash,
@@ -172,15 +172,14 @@ bool is_shard_of_tried_set(const Election& election, const std::vector<WorkStatu
 SelfReport Node::report() const {
     SelfReport all = host_.report;
     const auto add = [&](const char* code, const std::string& words) {
-        const bool is_new = std::ranges::count(all.troubles, code, &Trouble::code) == 0;
-        if (is_new && all.troubles.size() < max_troubles) all.troubles.push_back({code, words});
+        if (!all.has(code) && all.troubles.size() < max_troubles) all.troubles.push_back({code, words});
     };
+    if (host_.stop.waits_for_job()) add("stop_waits", awaited_jobs());
     for (const Election* election : agenda_.shown_anew()) {
         if (election->has_ignored_revoke()) add("revoke_ignored", election->ignored_revoke_text());
         if (election->has_silent_holder()) add("holder_silent", election->holder_text());
         if (election->keeps_service_from_its_name()) add("shard_name_taken", election->name().str());
     }
-    if (const std::string jobs = awaited_jobs(); !jobs.empty()) add("stop_waits", jobs);
     if (const std::string wait = inner_waits_->words(host_, elections_); !wait.empty()) add("inner_lock_waits", wait);
     if (const std::string work = own_work_->resting_work(host_.now, host_.is_worker()); !work.empty())
         add("job_failed", work);
@@ -204,7 +203,7 @@ Status Node::status(Time now, const std::optional<ElectionName>& only) const {
         .new_state = host_.recovery.is_new(),
         .draining = host_.draining(),
         .stays_drained = host_.stays_drained(),
-        .leaving = host_.leaving,
+        .leaving = host_.stop.is_asked(),
         .condition = host_.condition,
         .voters = host_.quorum.voters(),
         .quorum = host_.quorum.needed(),

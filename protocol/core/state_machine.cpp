@@ -29,6 +29,8 @@ std::vector<ElectionName> StateMachine::stopped_by_pauses() const { return node_
 
 std::vector<UnconfirmedOwner> StateMachine::unconfirmed_owners() const { return node_->unconfirmed_owners(); }
 
+const DaemonStop& StateMachine::stop() const { return node_->stop(); }
+
 std::vector<Held> StateMachine::held() const { return node_->held(); }
 
 std::vector<ListedWorker> StateMachine::workers(Time now) const { return node_->workers(now); }

@@ -14,6 +14,7 @@
 namespace bellwether::protocol {
 
 class Node;
+class DaemonStop;
 struct ListedWorker;
 
 class StateMachine {
@@ -42,6 +43,7 @@ public:
     [[nodiscard]] Status brief_status(Time now, const ElectionName& election) const;
     // Only what tells whether this host is ready, also for each service and set. Shards that run are left out.
     [[nodiscard]] Status status_for_probes(Time now) const;
+    [[nodiscard]] const DaemonStop& stop() const;
     // What it leads since the last step.
     [[nodiscard]] std::vector<Held> held() const;
     // The paused names in which this voter supports no leader, and will support none.

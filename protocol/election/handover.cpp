@@ -14,6 +14,7 @@
 #include "protocol/election/holding.hpp"
 #include "protocol/election/kill_text.hpp"
 #include "protocol/election/worker_advice.hpp"
+#include "protocol/peers/stopping.hpp"
 
 namespace bellwether::protocol {
 
@@ -34,7 +35,7 @@ std::string with_kill(const Election& election, std::string outcome) {
 // leading and the hand-over fails. That includes a hand-over that began for a pause which has ended since; it has the
 // reason `drain` and no heir (17.8, 24.3).
 Holding::IfLate if_late(const Host& host, const HandOver& handover, bool is_paused, bool runs_job) {
-    if (host.leaving) return Holding::IfLate::runs_out;
+    if (host.stop.has_begun()) return Holding::IfLate::runs_out;
     if (is_paused) return Holding::IfLate::is_awaited;
     // A scheduled job that is stopped for an outage keeps its deadline moving while the lease allows. Otherwise the
     // next run could start beside this one (17.14).
@@ -48,7 +49,7 @@ Holding::IfLate if_late(const Host& host, const HandOver& handover, bool is_paus
 // Waiting costs nothing while the work is still stopping. Hosts return from an outage one by one, so the heir also gets
 // a sixth of a lease more once a majority is heard again (11.17).
 bool bears_silence(const Host& host, const Others& others, HandOver& handover, bool is_work_stopping) {
-    if (host.leaving) return false;
+    if (host.stop.has_begun()) return false;
     const bool may_return =
         host.means_workers(handover.heir) || (host.is_linked(handover.heir) && host.is_silent(handover.heir));
     if (host.is_quorum_silent() || (may_return && is_work_stopping)) {
@@ -147,10 +148,10 @@ void Election::transfer(NodeId target, Duration hold, Requester requester) {
 
 void Election::hand_over_to_leave(Leader& leader) {
     if (const NodeId heir = others_.best_heir(host_); heir != nobody) {
-        begin_handover(heir, host_.leaves_for, {}, true, {});
+        begin_handover(heir, host_.stop.reason(), {}, true, {});
     } else {
         // No node can take over. The daemon shuts down all the same, once its last deadline has passed (11.15).
-        leader.handover = HandOver{.reason = host_.leaves_for, .phase = HandOver::Phase::expiring};
+        leader.handover = HandOver{.reason = host_.stop.reason(), .phase = HandOver::Phase::expiring};
         drive_handover(leader);  // This start leaves no action, so no further round would follow.
     }
 }
@@ -255,13 +256,13 @@ void Election::handover_failed(Leader& leader, Rule why) {
     const Peer* heir = host_.liveness.find(handover.heir);
     const bool is_outage =
         host_.is_quorum_silent() || (host_.is_linked(handover.heir) && host_.is_silent(handover.heir));
-    if (heir != nullptr && !is_outage && !heir->last.leaving && !heir->last.draining) {
+    if (heir != nullptr && !is_outage && !is_stopping(heir->last) && !heir->last.draining) {
         others_.pause_longer_for(context(), handover.heir);
     }
     if (const NodeId next = others_.best_heir(host_, handover.tried); handover.any_heir && next != nobody) {
         prepare(handover, next);
-    } else if (host_.leaving) {
-        leader.handover = HandOver{.reason = host_.leaves_for, .phase = HandOver::Phase::expiring};
+    } else if (host_.stop.has_begun()) {
+        leader.handover = HandOver{.reason = host_.stop.reason(), .phase = HandOver::Phase::expiring};
     } else {
         lead_on(leader, "no node that was asked could win; this one still leads");
     }

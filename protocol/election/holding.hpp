@@ -65,6 +65,8 @@ public:
 private:
     void note_resignation(const Session& session, const SessionResign& resign);
     void note_kill(const Holder& holder, Duration reported_after, Overrun reported);
+    void note_cut(const Holder& holder);
+    void report_overrun(const Holder& holder);
     void note_doubt(const Holder& holder);
     void end_holder(Holder& holder, const SessionEvent& event);
     void release_holder(const char* end);

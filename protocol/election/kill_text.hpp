@@ -10,8 +10,13 @@
 
 namespace bellwether::protocol {
 
+[[nodiscard]] inline bool is_worth_report(Duration killed_after, Overrun overrun) {
+    return killed_after > Duration{} || is_cut_short(killed_after, overrun);
+}
+
 // For example: "the work of tasks had not stopped within 5 s, and was killed".
 [[nodiscard]] inline std::string kill_text(const std::string& work, Duration killed_after, Overrun overrun) {
+    if (is_cut_short(killed_after, overrun)) return work + " was cut short";
     const std::string late = work + " had not stopped within " + text(killed_after);
     switch (overrun) {
         case Overrun::interrupted: return late + ", and was interrupted";

@@ -7,6 +7,7 @@
 
 #include "protocol/election/election.hpp"
 #include "protocol/election/holding.hpp"
+#include "protocol/peers/stopping.hpp"
 
 namespace bellwether::protocol {
 
@@ -53,7 +54,7 @@ bool Election::awaits_better_host() const {
         const bool has_process =
             node != nullptr && (node->view.eligible == Eligible::yes || node->view.remarks.hindered != Hindered::no);
         return configured_priority(voter) > rank().priority && !has_process && !last.unfit && !last.draining &&
-               !last.leaving;
+               !is_stopping(last);
     });
 }
 

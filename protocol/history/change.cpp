@@ -55,7 +55,7 @@ void write_fields(MapWriter& map, const Change& change) {
     });
     if (change.shards != 0) map.field("shards", change.shards);
     if (change.process_died) map.field("process_died", true);
-    if (change.killed_after > Duration{}) {
+    if (is_worth_report(change.killed_after, change.overrun)) {
         field_us(map, "killed_after_us", change.killed_after);
         map.field("overrun", to_string(change.overrun));
     }

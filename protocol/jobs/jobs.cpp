@@ -29,6 +29,11 @@ Duration patience_of(const session::Once& once) {
     return std::min<milliseconds>({2s, milliseconds{once.per} / 4, once.wait.value_or(1s) / 2});
 }
 
+// A call starts its job before it gives up. The default wait of `run` and of the packages is a minute (11.21).
+Duration patience_at_restart(const session::Once& once) {
+    return std::min<std::chrono::milliseconds>(once.wait.value_or(1min), 1min) * 3 / 4;
+}
+
 }  // namespace
 
 Jobs::Jobs(Setup setup, Incarnation incarnation, const std::vector<Record>& on_disk, Time now)
@@ -44,15 +49,14 @@ Jobs::Jobs(Setup setup, Incarnation incarnation, const std::vector<Record>& on_d
 
 // --- Events ---
 
-bool Jobs::take(Moment now, const Event& event) {
+bool Jobs::take(Moment now, const Event& event, const DaemonStop& stop) {
     now_ = now;
     if (const auto* received = std::get_if<Received>(&event)) return hear(*received);
-    if (const auto* news = std::get_if<SessionEvent>(&event)) return hear(*news);
+    if (const auto* news = std::get_if<SessionEvent>(&event)) return hear(*news, stop);
     if (const auto* command = std::get_if<Command>(&event); command != nullptr && command->kind >= CommandKind::pause) {
         take_order(*command);
         return true;
     }
-    if (const auto* command = std::get_if<Command>(&event)) is_stopping_ |= command->kind == CommandKind::shutdown;
     if (const auto* changed = std::get_if<Changed>(&event)) {
         setup_ = changed->setup;
         declared_ = declared_in(setup_);
@@ -85,7 +89,7 @@ bool Jobs::hear(const Received& received) {
     return true;
 }
 
-bool Jobs::hear(const SessionEvent& event) {
+bool Jobs::hear(const SessionEvent& event, const DaemonStop& stop) {
     if (const auto* wish = std::get_if<SessionJoin>(&event.news)) {
         if (wish->once) join(event.session, *wish);
         return wish->once.has_value();
@@ -107,9 +111,8 @@ bool Jobs::hear(const SessionEvent& event) {
         } else if (call->is_granted && resign->failure == session::Failure::stuck) {
             call->claim->record.details.reason = stopped_as_stuck;
         }
-        // At a reboot the program is told to stop too, and its job may return half done. `run` sees that signal, but a
-        // package does not (19.21).
-        const bool is_in_doubt = is_stopping_ && call->is_of_package && call->is_granted && resign->exit_status == 0;
+        // At a reboot the job or its database is told to stop too, so the job may return half done (19.21).
+        const bool is_in_doubt = stop.has_begun() && call->is_granted && resign->exit_status == 0;
         if (is_in_doubt) call->claim->record.details.reason = returned_at_stop;
         const bool has_ended = resign->exit_status && !is_in_doubt;
         advance(*call, has_ended ? Stage::ended : Stage::interrupted, resign->exit_status.value_or(0));
@@ -129,10 +132,10 @@ void Jobs::join(SessionId id, SessionJoin wish) {
             .slot = Slot::at(once.time.value_or(now_.time_of_day), once.per, once.utc_offset.value_or(Seconds{})),
             .priority = wish.priority.value_or(Priority{max_priority}),
             .called_at = now_.steady,
+            .yields_until = now_.steady + patience_at_restart(once),
             .command = once.command,
             .condition = wish.condition,
             .is_again = once.again || once.makes_up,
-            .is_of_package = wish.is_of_package,
             .why = {"not_leading", "the call has ended before its turn"}};
     if (once.makes_up) {
         call.make_up = {once.time.value_or(now_.time_of_day), once.time_form,
@@ -250,7 +253,7 @@ bool Jobs::hold_back(Call& call, const session::FromNode& message) {
 
 // --- Effects ---
 
-std::vector<Effect> Jobs::step(Moment now) {
+std::vector<Effect> Jobs::step(Moment now, const DaemonStop& stop) {
     now_ = now;
     if (forget_at_ <= now.steady) {
         forget_at_ = now.steady + forget_every;
@@ -259,7 +262,7 @@ std::vector<Effect> Jobs::step(Moment now) {
         for (const auto& [election, token] : leading_) end_retirement(election);  // The mark may have come later.
     }
     Time next = ledger_.size_with_past() == 0 ? never : forget_at_;
-    for (auto& [id, call] : calls_) next = std::min(next, drive(call));
+    for (auto& [id, call] : calls_) next = std::min(next, drive(call, stop));
     next = std::min(next, drive_orders());
     for (Send& send : exchange_.take_messages(ledger_, now, stopped_)) emit(std::move(send));
     for (Send& send : desk_.take_answers(ledger_, now.time_of_day)) emit(std::move(send));

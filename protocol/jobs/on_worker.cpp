@@ -11,7 +11,7 @@ namespace bellwether::protocol::jobs {
 namespace {
 
 constexpr Duration least_between_requests = 25ms;  // A voter limits the messages of a worker.
-constexpr Duration longest_wait_at_stop = 4s;  // Soon after that, the daemon takes its shutdown for stuck.
+constexpr Duration longest_delivery = 4s;  // Soon after that, the daemon takes its shutdown for stuck.
 
 }  // namespace
 
@@ -48,7 +48,7 @@ bool Jobs::take_on_worker(const Action& action) {
         own_.list = {};
     } else if (const auto* left = std::get_if<Left>(&action); left != nullptr && !left->begins_anew) {
         if (has_delivered()) return false;
-        leaves_by_ = now_.steady + std::min(setup_.params.lease, longest_wait_at_stop);
+        leaves_by_ = now_.steady + std::min(setup_.params.lease, longest_delivery);
         wake();
         return true;
     }

@@ -203,6 +203,8 @@ std::string words_of_session(const NamedDecision& d) {
                    " -> kill what it named";
         case Rule::session_ran_out: return "time of " + with_token(d) + " is over -> release it";
         case Rule::work_killed:
+            if (is_cut_short(d.span, d.overrun))
+                return "the work on " + d.peer_name + " in term " + text(d.term) + " is cut short -> report it";
             return "the work on " + d.peer_name + " in term " + text(d.term) + " had not stopped within " +
                    text(d.span) + " -> report it (" + std::string{to_string(d.overrun)} + ")";
         case Rule::worker_joined:

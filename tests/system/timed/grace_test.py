@@ -37,7 +37,7 @@ class StopSignals(_Work):
         a.signal(signal.SIGTERM)
         a.signal(signal.SIGINT)
         time.sleep(3)
-        self.assertNotIn("told to stop a second time", a.log())
+        self.assertNotIn("told to stop again", a.log())
         self.assertTrue(a.leads("service"))
         a.signal(signal.SIGTERM)
         a.until_exit(1)

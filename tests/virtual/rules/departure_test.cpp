@@ -363,7 +363,7 @@ TEST(ShuttingDown, AskedAgainItExtendsTheProcessThatLeadsNoMore) {
 // "Where the host itself has failed, the others are told `health`"
 TEST(ShuttingDown, ForAFailureOfTheHostTheReasonIsItsHealth) {
     Leading leading;
-    leading.stage.step(Command{.kind = CommandKind::shutdown, .is_broken = true});
+    leading.stage.step(Command{.kind = CommandKind::shutdown, .stop = StopKind::failure});
     leading.answer(2, TransferStep::ready);
     leading.stage.elapse(2ms);
     EXPECT_EQ(leading.stage.shown().heir, NodeId{2});

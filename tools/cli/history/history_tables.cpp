@@ -118,7 +118,7 @@ Json with_election_in_sentence(Json change) {
 
 }  // namespace
 
-bool was_work_killed(const Json& change) { return number_of(change, "killed_after_us") != 0; }
+bool was_work_killed(const Json& change) { return change.contains("overrun"); }
 
 std::string local_time(std::uint64_t unix_ms) {
     const std::chrono::sys_seconds time{std::chrono::seconds{unix_ms / 1000}};

@@ -1,0 +1,56 @@
+// How far the stop of this daemon has come, and how long it still waits for running work. core/node_stop.cpp tells it
+// what runs. Numbers in brackets are rules of docs/internals/rules.md.
+#pragma once
+
+#include <cstdint>
+
+#include "protocol/base/time.hpp"
+#include "protocol/base/types.hpp"
+#include "protocol/step/event.hpp"
+
+namespace bellwether::protocol {
+
+class DaemonStop {
+public:
+    // `runs_job`: a scheduled job runs on this host, or a lock is held here.
+    void take(StopKind kind, Time now, bool runs_job);
+    // Begins a stop that was put off. Locks that are younger than its signal keep the rest of its time (11.21).
+    void begin(Time now);
+    void end_waits();
+    // Returns whether that changes `waits_for_job`.
+    bool note_jobs(Time now, bool runs_job);
+
+    [[nodiscard]] bool is_asked() const { return asked_at_ != never; }
+    [[nodiscard]] bool is_put_off() const { return is_asked() && !has_begun(); }
+    [[nodiscard]] bool has_begun() const { return began_at_ != never; }
+    [[nodiscard]] bool ends_grace() const { return urgency_ == Urgency::ends_grace; }
+    [[nodiscard]] Time asked_at() const { return asked_at_; }
+    [[nodiscard]] Time began_at() const { return began_at_; }
+    [[nodiscard]] Reason reason() const { return reason_; }
+
+    // All waits end together, so they never add up (11.20).
+    [[nodiscard]] Time waits_until() const { return waits_until_; }
+    [[nodiscard]] bool lets_jobs_run(Time now) const { return now < jobs_until_; }
+    [[nodiscard]] bool awaits_steps(Time now) const { return has_begun() && now < waits_until_; }
+    [[nodiscard]] bool grants_inner_locks(Time now) const { return awaits_steps(now) && urgency_ < Urgency::ends_jobs; }
+    [[nodiscard]] bool waits_for_job() const { return waits_for_job_; }
+    // What its heartbeats say. No host counts a voter that leaves for a majority, and a job may take minutes (11.18).
+    [[nodiscard]] bool is_leaving() const { return has_begun() && !waits_for_job_; }
+    [[nodiscard]] Time next_deadline(Time now) const;
+
+    friend bool operator==(const DaemonStop&, const DaemonStop&) = default;
+
+private:
+    // Each stop signal raises it.
+    enum class Urgency : std::uint8_t { none, begins, ends_jobs, ends_grace };
+
+    Time asked_at_ = never;
+    Time began_at_ = never;
+    Time jobs_until_ = long_ago;  // Running jobs and locks are asked to stop then.
+    Time waits_until_ = long_ago;
+    Urgency urgency_{};
+    Reason reason_ = Reason::shutdown;
+    bool waits_for_job_ = false;
+};
+
+}  // namespace bellwether::protocol
