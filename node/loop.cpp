@@ -49,7 +49,11 @@ bool is_message_to_hosts(const protocol::Core::Effect& effect) {
 }  // namespace
 
 Loop::Loop(protocol::Setup setup, const Parts& parts)
-    : parts_(parts), setup_(std::move(setup)), decisions_(setup_.self), stop_watch_(parts.supervisor), now_(clock_now()) {
+    : parts_(parts),
+      setup_(std::move(setup)),
+      decisions_(setup_.self),
+      stop_watch_(parts.supervisor),
+      now_(clock_now()) {
     decisions_.name_nodes(setup_);
     if (parts_.supervisor.watchdog()) next_watchdog_ = now_;
     parts_.station.watch_with(poller_);

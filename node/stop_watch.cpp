@@ -17,7 +17,8 @@ constexpr std::chrono::seconds longest_without_handover{1};
 
 }  // namespace
 
-// The time for the hand-over is asked anew when the waits are over: a lock that began meanwhile may have a longer grace.
+// The time for the hand-over is asked anew when the waits are over: a lock that began meanwhile may have a longer
+// grace.
 void StopWatch::follow(protocol::Time now, const protocol::DaemonStop& stop,
                        const std::function<protocol::Duration()>& time_for_handover) {
     if (!stop.is_asked()) return;

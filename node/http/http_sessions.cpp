@@ -152,6 +152,7 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
     if (!stuck_after) return error(400, "bad_request", "Stuck-After-Ms must be whole milliseconds above 0, or `never`");
     if (wish.shards != 0 && !request.stuck_after.empty())
         return error(400, "bad_request", "Stuck-After-Ms is not for shards: leave that header out");
+    wish.is_service |= request.is_of_service && !wish.is_lock && !wish.once;
     if (!start_of_process(process.pid)) process.pid = 0;  // /proc hides it, as with `hidepid`.
     const std::size_t most_unread = max_unread + wish.shards * unread_of_shard;
     Seats seats{std::move(wish), *stuck_after};

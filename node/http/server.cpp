@@ -149,6 +149,7 @@ struct HttpServer::Callbacks {
                             .path = path,
                             .host = in_lower_case(http_header(connection, MHD_HTTP_HEADER_HOST)),
                             .has_origin = http_header(connection, MHD_HTTP_HEADER_ORIGIN) != nullptr,
+                            .is_of_service = in_lower_case(http_header(connection, "Service")) == "1",
                             .stuck_after = in_lower_case(http_header(connection, "Stuck-After-Ms")),
                             .is_inner_lock = in_lower_case(http_header(connection, "Inner-Lock")) == "1",
                             .body = exchange.body,

@@ -33,6 +33,7 @@ struct HttpRequest {
     std::map<std::string, std::string, std::less<>> query;
     std::string host;  // The header, in lower case; empty if there is none.
     bool has_origin{};  // The header, which browsers send with each POST.
+    bool is_of_service{};  // It has the header `Service: 1`.
     std::string stuck_after{};  // The header Stuck-After-Ms, in lower case; empty if there is none.
     bool is_inner_lock{};  // It has the header `Inner-Lock: 1`.
     std::string body;

@@ -91,7 +91,8 @@ enum class Overrun : std::uint8_t {
 };
 
 [[nodiscard]] std::string_view to_string(Overrun overrun);
-// An interruption without a span: the stop of its daemon has cut the work short, and no grace would have helped (11.22).
+// An interruption without a span: the stop of its daemon has cut the work short, and no grace would have helped
+// (11.22).
 [[nodiscard]] inline bool is_cut_short(Duration killed_after, Overrun overrun) {
     return killed_after == Duration{} && overrun == Overrun::interrupted;
 }

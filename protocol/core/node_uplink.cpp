@@ -184,7 +184,8 @@ void Node::send_worker_heartbeats() {
     const Duration patience = std::min(4 * host_.interval(), host_.shortest_lease() / 4);
     for (const auto& [id, peer] : host_.liveness.peers()) {
         if (!host_.membership.has(id) && host_.setup.find(id) == nullptr) continue;
-        const bool may_wait = elections_.size() >= many_elections && !host_.stop.has_begun();  // Last words are not repeated.
+        const bool may_wait =
+            elections_.size() >= many_elections && !host_.stop.has_begun();  // Last words are not repeated.
         if (may_wait && !uplink_->backlogs[id].admit(own.heartbeat.sent, peer, patience)) {
             if (host_.is_linked(id)) host_.publish_within(host_.interval());
             continue;

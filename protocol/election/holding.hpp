@@ -50,8 +50,8 @@ public:
     // what happens to a holder that does not stop in time (17.8).
     //
     // With `leads_on`, the holder keeps the leadership, and the result is `ignored`. With `runs_out`, its deadline is
-    // no longer extended. With `is_awaited`, its deadline is extended until it has stopped. So is that of a package
-    // while the daemon waits for steps before it stops (11.19).
+    // no longer extended. With `is_awaited`, its deadline is extended until it has stopped. So is that of a session
+    // that does not kill its work, while the daemon waits for steps before it stops (11.19).
     enum class IfLate : std::uint8_t { leads_on, runs_out, is_awaited };
     enum class Stop : std::uint8_t { done, awaited, ignored };
     [[nodiscard]] Stop stop(Reason reason, IfLate if_late);
@@ -63,7 +63,7 @@ public:
     void lose_lease();  // Tells the holder at once that the leadership has ended without a hand-over (17.11).
 
 private:
-    void note_resignation(const Session& session, const SessionResign& resign);
+    void note_resignation(Session& session, const SessionResign& resign);
     void note_kill(const Holder& holder, Duration reported_after, Overrun reported);
     void note_cut(const Holder& holder);
     void report_overrun(const Holder& holder);

@@ -19,7 +19,7 @@ public:
 
     // Takes the kind of work from a local process that leads, or is about to lead.
     void note(const Session& session) {
-        service_ = session.is_service ? Service::wanted : Service::no;
+        service_ = session.is_service && !session.may_return() ? Service::wanted : Service::no;
         shards_ = session.shards;
         is_recalled_ = false;
     }
@@ -32,6 +32,11 @@ public:
     }
 
     void note_stop() { service_ = Service::stopped; }
+
+    // The work of this session has ended, and has not returned by itself.
+    void note_loss(const Session& session) {
+        if (session.may_return() && service_ == Service::no) service_ = Service::wanted;
+    }
 
     // Takes the kind of work from another node's heartbeat. A leader is always believed. While there is no leader, the
     // node that led last is believed, and any other node only if this one knows nothing.

@@ -126,6 +126,7 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (campaign.reports_start) map.field("reports_start", true);
     if (campaign.is_lock) map.field("lock", true);
     if (campaign.is_inner) map.field("inner", true);
+    if (campaign.kills) map.field("kills", true);
     write_span(map, "grace_ms", campaign.grace);
     if (campaign.shards == 0) return;
     map.field("shards", campaign.shards);
@@ -157,6 +158,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("service", campaign.is_service)) return "service must be true or false";
     if (!map.read("stands_back", campaign.stands_back)) return "stands_back must be true or false";
     if (!map.read("reports_start", campaign.reports_start)) return "reports_start must be true or false";
+    if (!map.read("kills", campaign.kills)) return "kills must be true or false";
     if (!map.read("lock", campaign.is_lock)) return "lock must be true or false";
     if (!map.read("inner", campaign.is_inner)) return "inner must be true or false";
     if (campaign.is_lock && (campaign.is_service || map.has("shards") || is_call(map))) {
@@ -196,8 +198,11 @@ void write(MapWriter& map, const Alive& alive) {
     if (alive.condition) write(map, *alive.condition);
     if (alive.has_started) map.field("started", true);
     if (alive.priority) map.field("priority", *alive.priority);
+    write_span(map, "stuck_after_ms", std::min<Duration>(alive.stuck_after, max_hold));
 }
 std::string read(const ReceivedMap& map, Alive& alive) {
+    if (std::string wrong = read_span(map, "stuck_after_ms", alive.stuck_after); !wrong.empty()) return wrong;
+    if (alive.stuck_after == max_hold) alive.stuck_after = Duration::max();  // The longest span stands for `never`.
     if (std::string wrong = read(map, alive.priority); !wrong.empty()) return wrong;
     return map.read("started", alive.has_started) ? read(map, alive.condition) : "started must be true or false";
 }

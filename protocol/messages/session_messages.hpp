@@ -66,6 +66,12 @@ struct Campaign {
     // With `is_lock`: the caller is inside another lock, and the outermost one is still held. So a drain or a stop,
     // which waits for that outer lock, grants this one.
     bool is_inner{};
+    // Its work is dead at its deadline, as under `bellwether run`. The daemon waits for the last step of all other
+    // work.
+    bool kills{};
+    // A lock or a scheduled job keeps its token through a silence of this length, because it may still be at work. The
+    // library says so when it has read its grant, unless the session `kills`. 0: only through `session_timeout`.
+    Duration stuck_after = Duration::max();
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 
@@ -87,7 +93,7 @@ struct Alive {
     std::optional<Condition> condition{};  // Nothing: as before.
     bool has_started{};  // The work for which it was granted a token: a scheduled job, or with `reports_start`.
     std::optional<Priority> priority{};  // It asks for this one from now on, and stands back no more.
-    // Only over HTTP: the process has read its grant, and keeps that token through a silence of this length.
+    // The process has read its grant, and keeps that token through a silence of this length.
     Duration stuck_after{};
     friend bool operator==(const Alive&, const Alive&) = default;
 };

@@ -11,6 +11,8 @@ namespace bellwether::protocol {
 }
 
 // A daemon of 0.15.0 also says `draining` while its stop waits.
-[[nodiscard]] inline bool is_drained(const Heartbeat& heartbeat) { return heartbeat.draining && !is_stopping(heartbeat); }
+[[nodiscard]] inline bool is_drained(const Heartbeat& heartbeat) {
+    return heartbeat.draining && !is_stopping(heartbeat);
+}
 
 }  // namespace bellwether::protocol

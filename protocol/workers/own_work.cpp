@@ -26,6 +26,7 @@ void OwnWork::join(Time now, SessionId id, const SessionJoin& wish) {
     if (!is_kept(work, now) || (ends_with_its_process(work, now) && !has_process_for(name))) clear(work);
     if (work.sessions++ == 0) work.shards = wish.shards;
     work.is_service = wish.is_service || wish.shards != 0;
+    work.is_lock = wish.is_lock;
     work.reports_end = wish.reports_end;
     work.was_stopped = false;
     seats_[id] = {.work = name,
@@ -241,7 +242,7 @@ Token OwnWork::repeated_failure(Time now, const ElectionName& service) const {
     const auto found = works_.find(service);
     if (found == works_.end()) return {};
     const Work& work = found->second;
-    const bool may_move = work.shards == 0 && !work.may_be_lock();
+    const bool may_move = work.shards == 0 && !work.is_lock;
     return may_move && work.failures.repeats(now) ? work.last_counted : Token{};
 }
 

@@ -49,6 +49,7 @@ private:
         Token last_counted{};  // Of the last run in `failures`.
         std::uint16_t shards{};
         bool is_service{};  // By the word of its process.
+        bool is_lock{};  // Likewise.
         bool is_required{};
         bool reports_end{};
         std::size_t sessions{};

@@ -320,7 +320,7 @@ void Play::start(World& world, std::size_t at, bool wiped) {
         c.seat.machine.emplace(
             std::move(setup), c.seat.disk,
             setting_.local(self, world.at) - (is_hasty ? setting_.bounds.lease * grain : Duration{}));
-        if (setting_.has_process(at)) step(c, SessionEvent{{at + 1}, SessionJoin{}});
+        if (setting_.has_process(at)) step(c, SessionEvent{{at + 1}, SessionJoin{.kills = true}});
     });
 }
 

@@ -121,6 +121,7 @@ void Processes::campaign(Process& process) {
     process.life = daemon.life;
     draw_life(process);
     SessionJoin join{.election = process.plan.election, .metadata = {}, .priority = {}, .forks = process.forks};
+    join.kills = true;
     if (process.plan.shards) {
         add_words_of_line(process, join);
     } else if (process.plan.is_lock) {
