@@ -51,7 +51,7 @@ class UnderSystemd(harness.TestCase):
         self.a, self.b, _ = mesh
         self.a.stop()
         shipped = (ROOT / "packaging/bellwetherd@.service").read_text()
-        settings = "\n".join(re.findall(r"(?m)^(?:Type|TimeoutStopSec|WatchdogSec)=.*", shipped))
+        settings = "\n".join(re.findall(r"(?m)^(?:Type|TimeoutStopSec|WatchdogSec|RestartKillSignal)=.*", shipped))
         self.systemd = Systemd(self.a, {"bellwetherd@.service": f"""[Service]
 {settings}
 ExecStart=/usr/bin/bellwetherd {self.a.file} --node %i --state-dir {mesh.folder}/state --run-dir {mesh.folder}/run
@@ -66,19 +66,37 @@ ExecStart=/usr/bin/bellwetherd {self.a.file} --node %i --state-dir {mesh.folder}
         return job, restart
 
     def test_a_restart_lets_a_job_of_a_minute_finish(self):
+        service = self.systemd.spawn("bellwether run --election web --restart -- sh -c "
+                                     "'while date +%s.%N; do sleep 0.1; done'")
+        service.until_says("leading")
         job, restart = self.restart_beside("echo begins; sleep 60")
         self.assertIn('"backup" runs on a', self.b.until_finding("stop_waits")["sentence"])
+        time.sleep(35)  # By now systemd goes only by the daemon's request for time, or by the unit.
+        self.systemd.ctl("daemon-reload")
         self.assertEqual(job.wait(120), 0, job.output())
         self.assertEqual(restart.wait(), 0, restart.output())
         self.assertEqual(result_of_job(self.b), ["succeeded"])
         self.assertEqual(self.systemd.show("bellwetherd@a"), "active")
+        until(lambda: service.output().count("leading") == 2, "the service is back")
+        time.sleep(1)
+        steps = [float(step) for step in re.findall(r"(?m)^\d+\.\d+$", service.output())]
+        self.assertLess(max(later - earlier for earlier, later in zip(steps, steps[1:])), 5)
 
-    def test_the_printed_second_signal_ends_the_wait(self):
+    def test_a_stop_gives_a_job_its_signal_within_5_s(self):
+        job = self.systemd.spawn(f'{JOB} sh -c "{OBEYS}"')
+        job.until_says("begins")
+        told = time.monotonic()
+        self.systemd.ctl("stop", "bellwetherd@a")
+        self.assertLess(time.monotonic() - told, 5)
+        self.assertEqual(job.wait(), 123, job.output())
+        self.assertIn("cleans up", job.output())
+
+    def test_the_printed_signal_ends_the_wait(self):
         job, restart = self.restart_beside(OBEYS)
-        time.sleep(1)  # Signals within a second count as one.
         printed = re.search(r"`sudo (systemctl kill \S+)`", (ROOT / "docs/maintenance.md").read_text())[1]
         self.assertEqual(self.systemd.spawn(printed).wait(), 0)
         self.assertEqual(job.wait(), 123, job.output())
+        self.assertIn("cleans up", job.output())
         self.assertEqual(restart.wait(), 0, restart.output())
 
 
@@ -87,7 +105,7 @@ class OnAVoter(harness.TestCase):
         """A host for the work, another for its rivals, and a voter to ask."""
         return self.mesh("a b c", config, lease=3)
 
-    def test_without_a_service_manager_a_job_has_its_grace_before_docker_would_kill(self):
+    def test_a_job_has_its_grace_before_docker_would_kill(self):
         host, _, voter = self.hosts()
         job = begun(host, *JOB.split(), "sh", "-c", OBEYS)
         lock = begun(host, "bellwether", "run", "--election", "stock", "--lock", "--",
@@ -126,12 +144,30 @@ class OnAVoter(harness.TestCase):
         host.start()
         self.assertEqual(stranger.wait(), 0, stranger.output())
 
-    def test_a_job_of_a_package_that_returns_during_the_stop_is_no_success(self):
+    def test_a_job_that_returns_during_the_stop_is_no_success(self):
         host, _, voter = self.hosts()
         begun(host, PYTHON, "-uc", RETURNING_JOB)
+        begun(host, *JOB.replace("backup", "dump").split(), "sh", "-c", "echo begins; sleep 2")
         host.stop()
-        until(lambda: result_of_job(voter) == ["interrupted"], "the job counts as interrupted")
+        until(lambda: result_of_job(voter) == ["interrupted"] * 2, "both count as interrupted")
         self.assertIn("returned without an error", voter.until_finding("last_run_failed")["sentence"])
+
+    def test_a_second_signal_asks_a_lock_to_stop_and_only_the_third_ends_its_grace(self):
+        host, _, voter = self.hosts()
+        lock = begun(host, "bellwether", "run", "--election", "stock", "--lock", "--grace", "1m", "--",
+                     "sh", "-c", "trap 'echo asked' TERM; echo begins; while :; do sleep 0.1; done")
+        for said in "the stop waits", "told to stop again":
+            host.signal(signal.SIGTERM)
+            until(lambda: said in host.log(), "the daemon has taken the signal")
+            time.sleep(1.1)  # Signals within a second count as one.
+        lock.until_says("asked\n")
+        time.sleep(2)
+        self.assertIsNone(lock.poll())
+        host.signal(signal.SIGTERM)
+        host.until_exit(1)
+        self.assertEqual(lock.wait(), 123, lock.output())
+        self.assertIn('"stock"', voter.until_finding("cut_short")["sentence"])
+        self.assertNotIn("grace_too_short", str(voter.findings()))
 
     def test_a_frozen_service_takes_the_locks_of_its_process_with_it_and_no_other(self):
         host, other, voter = self.hosts('[local]\nsession_timeout = "3s"')
@@ -193,6 +229,40 @@ void migrate(bellwether::client::Guard guard) {
     for (; steps < 400 && guard.may_act(); ++steps) usleep(5000);
 }
 int main(int, char** argv) { return migrate_under_lock(argv[1]) && steps == 400 ? 0 : 1; }"""
+
+    HUNG = """#include <iostream>
+#include <unistd.h>
+#include <bellwether/client/session.hpp>
+using namespace bellwether;
+int main(int, char** argv) {
+    zmq::context_t context;
+    client::Session session{context, argv[1], {.election = *protocol::ElectionName::parse("stock"), .is_lock = true}};
+    while (session.token() == protocol::Token{}) (void)session.next(std::chrono::seconds{1});
+    std::cout << "begins" << std::endl;
+    while (access(argv[2], F_OK) != 0) usleep(10000);
+    while (const auto event = session.next({})) {
+        if (std::holds_alternative<client::Lost>(*event)) return 1;
+    }
+}"""
+
+    def test_a_hung_holder_keeps_its_lock_even_through_the_stop_of_its_daemon(self):
+        program = self.linked(self.compiled("hung", self.HUNG))
+        a, b, _ = mesh = self.mesh("a b c", '[local]\nsession_timeout = "3s"', lease=2, start=False)
+        mesh.timing["heartbeat"] = "10ms"
+        mesh.give(mesh.file())
+        mesh.boot()
+        holder = begun(a, program, a.run_dir, mesh.folder / "go")
+        holder.send_signal(signal.SIGSTOP)
+        rival = b.spawn("bellwether", "run", "--election", "stock", "--lock", "--", "true")
+        b.until_finding("holder_silent")
+        time.sleep(8)  # So many extensions would fill its connection.
+        a.signal(signal.SIGTERM)
+        time.sleep(18)
+        self.assertIsNone(rival.poll())
+        holder.send_signal(signal.SIGCONT)
+        (mesh.folder / "go").touch()
+        self.assertEqual((holder.wait(), rival.wait()), (0, 0))
+        a.until_exit(0)
 
     def test_the_printed_lock_survives_a_stall_unless_its_daemon_stalls_too(self):
         printed, = manual.blocks("docs/client.md", "cpp", "Taking a lock")

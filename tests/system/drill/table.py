@@ -13,7 +13,8 @@ from system.drill.stakes import commands_in
 EXIT_STATUS = {"info": 0, "warning": 1, "critical": 2}
 HEADLINES = ["is well", "is degraded", "(lacks a leader|is in danger|has work that is not done)"]
 RISKY = r"\b(restart|delete)\b|--adopt-voters|--force"  # Such a remedy is followed while something is at stake.
-FROM_THE_HISTORY = {"job_killed", "job_froze", "job_failed", "job_died", "grace_too_short", "lease_lost", "leader_died"}
+FROM_THE_HISTORY = {"job_killed", "job_froze", "job_failed", "job_died", "grace_too_short", "cut_short", "lease_lost",
+                    "leader_died"}
 OF_A_PAUSED_HOST = "lease_tight"  # A note that is true whenever other tests hold a daemon up, and stays for an hour.
 
 

@@ -40,6 +40,20 @@ TEST_P(AfterALostLease, TheServiceOfAPackageGetsItsTokenHalfASecondLater) {
     EXPECT_LE(gap, 600ms);
 }
 
+TEST_P(AfterALostLease, AServiceInCppGetsItsTokenHalfASecondLater) {
+    EXPECT_GE(gap_before({.is_service = true, .is_of_library = true}), 500ms);
+}
+
+TEST_P(AfterALostLease, TheNextRunOfAScheduledJobBeginsHalfASecondLater) {
+    const ProcessOptions job{.election = "backups", .call = Call{.per = 1s, .takes = 1min, .wait = 1min}};
+    const SessionId leader = begin(job);
+    mesh.elapse(2s);
+    const SessionId next = rival(job);
+    mesh.isolate(host);
+    wait_for_end_of(leader);
+    EXPECT_GE(time_until_grant(next), 500ms);
+}
+
 TEST_P(AfterALostLease, ALockIsGrantedHalfASecondLater) { EXPECT_GE(gap_before(lock), 500ms); }
 
 TEST_P(AfterALostLease, AServiceUnderRunDoesNotWait) { EXPECT_LE(gap_before({.is_service = true}), 200ms); }
