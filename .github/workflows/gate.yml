@@ -33,8 +33,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stage: [system, integration, tables, programs, search, sanitizers, style, compilers, debian13, files, archive,
-                hosts, kubernetes, analyser]
+        stage: [system, integration, tables, programs, search, sanitizers, style, debian13, files, archive, hosts,
+                kubernetes, analyser]
     container:
       image: buildpack-deps:bookworm-scm
       options: --init --privileged

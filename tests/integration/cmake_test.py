@@ -1,4 +1,4 @@
-"""What CMake and the README's commands say on a host that lacks something. `.ci/run compilers` has the build itself."""
+"""What CMake and the README's commands say on a host that lacks something. `.ci/run debian13` has the build itself."""
 
 import harness
 from harness import ROOT, run

@@ -10,12 +10,16 @@ from harness.places import RELEASES, environment
 from integration.clients import java
 
 VERSION = re.search(r"bellwether VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
-COMMAND, = manual.blocks("docs/contributing.md", "sh", "A release")
+COMMAND, STAGES, TAG = (block.strip() for block in manual.blocks("docs/contributing.md", "sh", "A release"))
 NEXT = COMMAND.split()[-1]
 STATES = "tests/integration/compatibility/states"
+FLOORS = "protocol/base/oldest_peer.hpp", "packaging/old_daemons.sh"
+UNRELEASED = ("## Unreleased\n\n- A feature.\n\n### Upgrade steps for operators\n\n- To go back to {0}, do nothing.\n\n"
+              "## {0}\n\nAn old one.\n")
 # For .ci/run: it notes its stage, fails if FAILING names that, and writes what the real one would.
 STAND_IN = """#!/bin/sh -e
-echo "stage $1"
+echo "stage $*"
+[ $# = 1 ] || exit 0
 [ "$BELLWETHER_SHIPPED" ]
 [ "$FAILING" != $1 ]
 mkdir -p build/ci/build/shipped
@@ -32,13 +36,11 @@ class Command(harness.TestCase):
         harness.need("git")
         self.clone = self.folder()
         run("cp", "-r", "--parents", ".gitignore", "CMakeLists.txt", "client", "docs", "packaging",
-            "tools/cut_release.sh", "tools/lab", "tests/harness", "tests/support/releases.txt",
+            "tools/cut_release.sh", "tools/lab", "tests/harness", "tests/support/releases.txt", FLOORS[0],
             "tests/integration/compatibility/make_state.py", self.clone, cwd=ROOT)
         (self.clone / STATES).mkdir()
         run("install", "-D", "/dev/stdin", self.clone / ".ci/run", input=STAND_IN)
-        (self.clone / "CHANGELOG.md").write_text(
-            f"## Unreleased\n\n- A feature.\n\nUpgrade steps:\n\n- Operators who go back to {VERSION}: none.\n\n"
-            f"## {VERSION}\n\nAn old one.\n")
+        (self.clone / "CHANGELOG.md").write_text(UNRELEASED.format(VERSION))
         self.sh("git init -q; git config user.name A; git config user.email a@example.org; git add .; git commit -qm a")
 
     def sh(self, script, status=0, **variables):
@@ -48,12 +50,16 @@ class Command(harness.TestCase):
     def test_only_a_commit_that_passes_the_gate_and_the_trial_of_its_files_gets_the_tag(self):
         for stage in "gate", "files":
             self.assertIn(f"`.ci/run {stage}` has failed", self.sh(COMMAND, status=1, FAILING=stage))
-            self.assertEqual(self.sh("git tag"), "")
-        self.assertEqual(re.findall("stage (.*)", self.sh(COMMAND)), ["gate", "files"])
+            self.assertIn("has not passed", self.sh(TAG, status=1))
+        self.sh(f"{COMMAND}; git commit -q --allow-empty -m mend")
+        self.assertIn("has not passed", self.sh(TAG, status=1))
+        self.assertEqual(self.sh("git tag; git reset -q HEAD~"), "")
+        self.assertEqual(re.findall("stage (.*)", self.sh(f"{COMMAND}; {STAGES}; {TAG}")),
+                         ["gate", "files", "system tables integration hosts"])
         self.assertEqual(self.sh("git describe HEAD~; git log --format=%s; git status --porcelain").splitlines(),
                          [f"v{NEXT}", f"tests: {NEXT} is the last release", f"release: version {NEXT}", "a"])
         commit = self.sh("git rev-parse HEAD~")[:8]
-        self.assertEqual(self.sh("cat tests/support/releases.txt").split(), [RELEASES[0], commit])
+        self.assertEqual(self.sh("cat tests/support/releases.txt").split(), [RELEASES[1], commit])
         self.assertRegex(self.sh("head -n 1 CHANGELOG.md"), rf"^## {NEXT} \([\d-]+, commit {commit}\)$")
         # The programs of the stand-in still have the present version.
         self.assertEqual(self.sh(f"git -C {STATES} ls-files").split(), [f"{VERSION}.json", f"{VERSION}.tar.xz"])
@@ -71,6 +77,17 @@ class Command(harness.TestCase):
         self.assertEqual(self.sh("git diff --name-only HEAD~ docs/versions.md client/go"), "")
         self.assertIn(f"VERSION  LEADS\na     up      30        {NEXT:9}default\nb     up      20        {NEXT}\n",
                       (self.clone / "docs/operations.md").read_text())
+
+    def test_the_floor_is_the_minor_release_before(self):
+        def floors():
+            return [re.search(r'oldest_peer ?= ?"?([\d.]+)', (self.clone / name).read_text())[1] for name in FLOORS]
+
+        minor = VERSION.rpartition(".")[0]
+        for version, floor in (f"{minor}.99", floors()[0]), ("9.0.0", f"{minor}.0"), ("9.1.0", "9.0.0"):
+            self.sh(f"tools/cut_release.sh --prepare {version}")
+            self.assertEqual(floors(), [floor] * 2)
+            (self.clone / "CHANGELOG.md").write_text(UNRELEASED.format(version))
+            self.sh("git commit -qam next")
 
     def test_mistakes_are_refused_before_anything_changes(self):
         self.sh("tools/cut_release.sh v1", status=2)

@@ -46,10 +46,10 @@ class Stages(harness.TestCase):
         calls = re.findall(rf"(?m)^called {script} (?!.*--(?:only|without|skipped))(.*)", self.calls)
         return set(" ".join(calls).split())
 
-    def test_the_list_has_each_stage_and_only_the_analyser_may_take_an_hour(self):
+    def test_the_list_has_each_stage_and_none_that_each_release_needs_takes_an_hour(self):
         self.assertEqual(set(self.minutes), names(r"stage_(\w+)\(\)", ".ci/stages.sh"))
         long = {stage for stage, minutes in self.minutes.items() if int(minutes) >= 60}
-        self.assertLessEqual(long, {"analyser"})
+        self.assertLessEqual(long, {"analyser", "debian13"})
         self.assertIn("gate system", run(ROOT / ".ci/run", "sytem", status=2).err)
 
     def test_each_kind_of_test_and_each_linter_is_run(self):
@@ -95,9 +95,11 @@ class Stages(harness.TestCase):
         self.assertEqual({file.stem.removeprefix("on_") for file in ROOT.glob(f"{platforms}/on_*.py")},
                          self.given_to(f"{platforms}/run.sh") | names(r"platforms/run.sh .* (\w+);", release))
 
-    def test_the_steps_of_a_release_name_each_stage(self):
-        steps = (ROOT / "docs/contributing.md").read_text().partition("## A release")[2]
-        self.assertLessEqual(set(self.minutes), set(re.findall(r"`(\w+)`", steps)))
+    def test_a_release_runs_only_stages_that_exist(self):
+        steps = (ROOT / "docs/contributing.md").read_text() + (ROOT / "tools/cut_release.sh").read_text()
+        stages = " ".join(re.findall(r"(?m)^ *\.ci/run (.*)", steps)).split()
+        self.assertCountEqual(stages, ["gate", "files", "system", "tables", "integration", "hosts"])
+        self.assertLessEqual(set(stages), set(self.minutes))
 
 
 class Kinds(harness.TestCase):
