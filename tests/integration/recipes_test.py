@@ -190,11 +190,8 @@ class Routing(_Recipe):
         self.go_through_faults(self.hosts)
 
 
-class RoutingWithZeroMQ(_WithDatabase):
-    """The client runs on a worker, which no fault hits."""
-
+class _ZeroMQ(_WithDatabase):
     SECTION = "Routing messages with ZeroMQ"
-    WORKERS = 1
     # While another session has the advisory lock, a commit hangs in the server.
     HOLD_COMMITS = """
         CREATE FUNCTION hold() RETURNS trigger LANGUAGE plpgsql AS
@@ -215,6 +212,15 @@ class RoutingWithZeroMQ(_WithDatabase):
         self.spawn_line(node, {"python3": PYTHON, "/usr/local/bin": self.programs, "$(hostname)": node.address,
                                "db1": self.db.address})
 
+    def stored(self):
+        return self.server.sql("SELECT convert_from(body, 'UTF8') FROM intake ORDER BY position", "shop").splitlines()
+
+
+class RoutingWithZeroMQ(_ZeroMQ):
+    """The client runs on a worker, which no fault hits."""
+
+    WORKERS = 1
+
     def start_client(self):
         worker = self.hosts.worker("w")
         worker.start()
@@ -227,9 +233,6 @@ class RoutingWithZeroMQ(_WithDatabase):
         orders = [f"order {(len(self.sent) + number) // 2}" for number in range(50)]
         self.sent += orders
         print(*orders, sep="\n", file=self.client.stdin, flush=True)
-
-    def stored(self):
-        return self.server.sql("SELECT convert_from(body, 'UTF8') FROM intake ORDER BY position", "shop").splitlines()
 
     def acknowledged(self):
         return [line.removeprefix("stored ") for line in self.client.output().splitlines()]
@@ -261,6 +264,65 @@ class RoutingWithZeroMQ(_WithDatabase):
         self.go_through_faults(self.hosts)
         self.client.communicate()
         self.assertEqual(self.client.wait(), 0)
+
+
+class ZeroMQUnderLoad(_ZeroMQ):
+    """Each commit takes 0.1 s."""
+
+    HOLD_COMMITS = _ZeroMQ.HOLD_COMMITS.replace("pg_advisory_xact_lock_shared(1)", "pg_sleep(0.1)")
+    # So many copies of the client each send so many orders. Forks spare the host 300 starts of Python.
+    CROWD = """import os, runpy, sys, msgpack, uuid, zmq
+program, run_dir, clients, orders = sys.argv[1:]
+for client in range(int(clients)):
+    if not os.fork():
+        sys.argv, sys.stdin = [program, run_dir], [f"{client}-{order}" for order in range(int(orders))]
+        runpy.run_path(program)
+        os._exit(0)
+sys.exit(any(os.wait()[1] for _ in range(int(clients))))"""
+    FRAMES = """import sys, zmq
+for kind, head in (zmq.REQ, []), (zmq.DEALER, []), (zmq.DEALER, [b"a proxy", b""]):
+    server = zmq.Context.instance().socket(kind)
+    server.connect(sys.argv[1])
+    server.send_multipart([*head, b"%016d" % (kind + len(head)), b"two frames"])
+    assert server.recv_multipart() == [*head, b"stored"]"""
+
+    def setUp(self):
+        super().setUp()
+        self.a, self.b, self.c = self.hosts.nodes("a b c")
+        self.start_on(self.a)
+        self.hosts.until_leads(self.a, "intake")
+        self.start_on(self.b)
+        until(lambda: "b" in self.a.election("intake")["candidates"], "b could take over")
+
+    def crowd(self, clients, orders):
+        return self.c.spawn(PYTHON, "-c", self.CROWD, self.programs / "send.py", self.c.run_dir, clients, orders,
+                            env={"PYTHONUNBUFFERED": ""})
+
+    def test_300_clients_get_each_order_stored_once_although_they_queue_for_30_s(self):
+        crowd = self.crowd(300, 2)
+        until(lambda: crowd.output().count("stored") > 100, "the first clients have their answer", pause=1)
+        self.c.cli("transfer", "b", "--election", "intake")
+        self.assertEqual(crowd.wait(2 * 600 * 0.1), 0, crowd.output()[-1000:])
+        orders = sorted(f"{client}-{order}" for client in range(300) for order in range(2))
+        self.assertEqual(sorted(crowd.output().replace("stored ", "").split()), orders)
+        self.assertEqual(sorted(self.stored()), orders)
+
+    def test_a_client_follows_a_hand_over_at_once(self):
+        """The best try counts, because the next server must start first, and the host may stall."""
+        client = self.crowd(1, 10_000)
+
+        def seconds_to_follow(host):
+            client.until_says("stored")
+            self.c.cli("transfer", host.name, "--election", "intake")
+            start, so_far = time.monotonic(), client.output().count("stored")
+            until(lambda: client.output().count("stored") > so_far + 1, "the client goes on")
+            return time.monotonic() - start
+
+        self.assertTrue(any(seconds_to_follow(host) < 1.5 for host in 3 * [self.b, self.a]))
+
+    def test_a_request_in_two_frames_is_one_order(self):
+        self.c.run(PYTHON, "-c", self.FRAMES, f"tcp://{self.a.address}:5555")
+        self.assertEqual(self.stored(), 3 * ["two frames"])
 
 
 class ReplicatingData(_WithDatabase):
