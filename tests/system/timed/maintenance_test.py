@@ -12,7 +12,7 @@ from harness.clock import NOON
 from harness.manual import blocks
 
 PATIENT = '[local]\nsession_timeout = "1h"'
-(LOCK_LINE,) = blocks("docs/locks.md", "sh")
+LOCK_LINE = blocks("docs/locks.md", "sh")[0]
 LOCK = LOCK_LINE.split()[:-1]
 # It commits two halves, and between them waits for the test. Like many programs, it exits with 0 at a stop signal.
 MIGRATION = """
