@@ -275,5 +275,21 @@ class LongSteps(_Gunicorn):
         self.assertEqual([line.word for line in self.job.lines()][:4], ["start", "stop"] * 2)
 
 
+class RecycledWorker(_Gunicorn):
+    """uvicorn's worker gives a sign of life only after half of gunicorn's `timeout`, and none while it ends."""
+
+    python, framework, application, options = NEW_PYTHON, "uvicorn", ASGI, [*UVICORN_WORKER, "--max-requests", "1"]
+    sessions, step = 1, 25
+    work = WORK.replace("    while", "    lead.wait(12)  # The last sign of life grows old.\n    while")
+
+    def test_a_step_that_the_recipe_allows_finishes(self):
+        self.job, a = self.hosts.job("jobs"), self.hosts["a"]
+        self.start(a)
+        pid = until(self.job.lines, "the step begins")[0].pid
+        self.assert_serves(a)
+        until(lambda: not os.path.exists(f"/proc/{pid}"), "the process has ended")
+        self.assertEqual([line.word for line in self.job.lines() if line.pid == pid], ["start", "stop"])
+
+
 if __name__ == "__main__":
     harness.main()
