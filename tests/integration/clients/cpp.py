@@ -1,16 +1,19 @@
 """Builds programs in C++ against the installed headers, and the libraries of the build."""
 
+import re
+from unittest import SkipTest
+
 import harness
-from harness import BIN, ROOT
+from harness import BIN, ROOT, manual
 
 
-class Compiling(harness.TestCase):
-    def setUp(self):
+class Compiler:
+    def prepare(self, folder):
         harness.need("g++", "cmake")
         self.libraries = [BIN.parent / f"libbellwether_{name}.a" for name in ("client", "protocol")]
         if not all(library.exists() for library in self.libraries):
-            self.skipTest("the libraries of the client are not in the folder above the programs")
-        self.work = self.folder()
+            raise SkipTest("the libraries of the client are not in the folder above the programs")
+        self.work = folder
         harness.run("cmake", f"-DFROM={ROOT}", f"-DTO={self.work}/include", "-P", ROOT / "client/cmake/headers.cmake")
 
     def compiled(self, name, source):
@@ -22,3 +25,19 @@ class Compiling(harness.TestCase):
     def linked(self, *parts):
         harness.run("g++", *parts, *self.libraries, "-lzmq", cwd=self.work, timeout=180)
         return self.work / "a.out"
+
+
+class Compiling(Compiler, harness.TestCase):
+    def setUp(self):
+        self.prepare(self.folder())
+
+
+def build(folder, sections, rest):
+    """A program of the examples in these sections of docs/client.md and that source. Its election is $ELECTION."""
+    examples = "".join(manual.blocks("docs/client.md", "cpp", section)[0] for section in sections)
+    examples, count = re.subn(r'parse\("\w+"\)', 'parse(std::getenv("ELECTION"))', examples)
+    assert count == len(sections), examples
+    folder.mkdir()
+    compiler = Compiler()
+    compiler.prepare(folder)
+    return compiler.linked(compiler.compiled("program", examples + rest))

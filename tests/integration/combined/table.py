@@ -63,7 +63,7 @@ LIMITS = [
              "In Java, the stop of a daemon can interrupt an inner lock despite the grace around it.",
              language=INTERRUPTS),
     Sentence(".*_job_restart", "jobs log", "docs/maintenance.md",
-             "Any other supervisor cannot be asked for time, so there it gets 4 s. Then it is asked to stop"),
+             "It goes on for 4 s. Then it is asked to stop"),
     Sentence("(Go|Node)_job_sigterm", "jobs log", "docs/packages.md",
              "In Go and Node.js, a job is also interrupted by its own context or signal.",
              language="The work passes its context or signal on, and the package cannot see whether a call obeys it"),

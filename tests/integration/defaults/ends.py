@@ -2,8 +2,6 @@
 
 import itertools
 import signal
-import socket
-import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, closing
@@ -14,8 +12,8 @@ from integration.combined.ends import AFTERMATH, AT_ONCE, ORDER, status_of
 
 from .scene import Scene
 
-# Seconds. The last two are defaults of the daemon.
-LEASE, SESSION_TIMEOUT, GRACE = 4, 10, 10
+# Seconds. The last three are defaults of the daemon.
+LEASE, SESSION_TIMEOUT, GRACE, BEFORE_SIGNAL = 4, 10, 10, 4
 BEYOND_SESSION = SESSION_TIMEOUT + LEASE + 3  # By then, the next host has begun if the daemon has ended the session.
 
 
@@ -50,21 +48,6 @@ class Play:
                 scene.choose_shard()
         harness.until(lambda: all(scene.steps() for scene in self.scenes) and all_wait(), "all are ready", pause=0.5)
 
-    def supervise(self):
-        """Gives the daemons the socket of a service manager, which they can ask for time."""
-        def listen():
-            while manager.recv(4096):
-                pass
-
-        manager = self._at_end.enter_context(socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM))
-        self._at_end.callback(manager.shutdown, socket.SHUT_RD)
-        manager.bind(path := str(self.mesh.folder / "notify"))
-        threading.Thread(target=listen, daemon=True).start()
-        for host in self.hosts:
-            host.stop()
-            host.start(env={"NOTIFY_SOCKET": path})
-            host.until_ready()
-
     def finish(self):
         for scene in self.scenes:
             scene.is_over_at = time.time()
@@ -96,6 +79,11 @@ class Play:
         self._during_slow_step(seconds, lambda: self._signal(signal.SIGSTOP))
         self._signal(signal.SIGCONT)
 
+    def _end_daemons(self, number):
+        """The step outlasts the grace, also that of a job or a lock, which begins later."""
+        self._during_slow_step(BEFORE_SIGNAL + GRACE + LEASE + 2, lambda: [host.signal(number) for host in self.hosts])
+        self._at_end.callback(lambda: [host.until_exit(0) for host in self.hosts])
+
     # --- The ends ---
 
     def stall(self):
@@ -116,10 +104,12 @@ class Play:
 
         self._during_slow_step(LEASE + 2, begin)
 
+    def stop(self):
+        self._end_daemons(signal.SIGTERM)
+
     def restart(self):
-        """Only its first half matters here. The step outlasts the grace."""
-        self._during_slow_step(GRACE + LEASE + 2, lambda: [host.signal(signal.SIGTERM) for host in self.hosts])
-        self._at_end.callback(lambda: [host.until_exit(0) for host in self.hosts])
+        """Only its first half matters here."""
+        self._end_daemons(signal.SIGQUIT)
 
     def sigterm(self):
         self._during_slow_step(2, lambda: self._signal(signal.SIGTERM))
@@ -143,8 +133,6 @@ def play_end(test, programs, cells):
         scenes = [at_end.enter_context(closing(Scene(cell, programs, test.folder(), *hosts[cell.kind])))
                   for cell in cells]
         play = Play(mesh, scenes, at_end)
-        if cells[0].end == "restart":
-            play.supervise()
         play.start()
         for scene in scenes:
             scene.ended_at = time.time()

@@ -13,10 +13,12 @@ ROWS = {
     "freeze": PLAIN,
     "blocks": PLAIN,
     "drain": ("service", "shard", "brief", "beside", "inner", "flush"),
-    "restart": (*PLAIN, "inner"),
+    "stop": (*PLAIN, "inner"),
+    "restart": ("service", "job", "lock"),
     "sigterm": ("service", "job", "flush"),
     "outage": ("service", "job", "lock"),
 }
+IN_CPP = ("service", "job", "lock")  # Its library has no call for shards, and leaves threads and errors to the program.
 
 
 class Cell(NamedTuple):
@@ -37,7 +39,7 @@ class Cell(NamedTuple):
 
 
 CELLS = [Cell(way, shape, end, kind) for end, shapes in ROWS.items() for kind in KINDS for shape in shapes
-         for way in PACKAGES]
+         for way in (*PACKAGES, "Cpp") if way != "Cpp" or shape in IN_CPP and (shape, end) != ("job", "sigterm")]
 
 UNASKED = ("Work in Go and Java often watches only its context or interrupt. So that must come as soon as the process "
            "wakes, since a frozen service may have a successor, and it cannot be taken back")
@@ -48,19 +50,19 @@ LIMITS = [
     Sentence(r"(Python|asyncio)_(service|shard)_blocks_.*", "beside moves", "client/python/README.md",
              "A service or a shard keeps the lead for up to the daemon's `session_timeout`",
              language="No thread of Python runs while a call holds the GIL, so the process looks frozen"),
-    Sentence(r"Go_(service|shard)_stall_.*", "", "client/go/README.md",
-             "So a stall of about one lease ends the leadership, and the process becomes a candidate again.",
+    Sentence(r"Go_(service|shard)_stall_.*", "", "docs/packages.md", "| Go | A service moves.",
              sometimes="moves", language=UNASKED),
-    Sentence(r"Java_(service|shard)_stall_.*", "", "client/java/README.md",
-             "A stall for garbage collection of more than about half the lease can end the leadership",
+    Sentence(r"Java_(service|shard)_stall_.*", "", "docs/packages.md", "| Java | As in Go |",
              sometimes="cut moves", language=UNASKED),
+    Sentence(r"Cpp_service_stall_.*", "", "docs/packages.md", "A service may move.", sometimes="moves",
+             language="`next()` does not wait for the extensions of a service that are still on their way"),
     Sentence(r"Node_beside_drain_.*", "beside", "client/node/README.md",
              "For longer steps side by side, use `Promise.allSettled()`, because `Promise.all()` leaves them running.",
              language="`Promise.all()` rejects at the first abort, and the package sees only that outer promise"),
-    Sentence(r"Java_(service|shard|inner)_restart_.*", "cut", "client/java/README.md",
+    Sentence(r"Java_(service|shard|inner)_(stop|restart)_.*", "cut", "client/java/README.md",
              "The default of 8 s ends without that warning, and leaves the work 10 s more.", language=INTERRUPTS),
     Sentence(r"Java_(service|flush)_sigterm_.*", "cut", "client/java/README.md",
-             "8 s, but none at SIGTERM or `close()`", language=INTERRUPTS),
-    Sentence(r".*_job_restart_.*", "jobs", "docs/maintenance.md",
-             "A package's job that returns during the stop is recorded as interrupted"),
+             "8 s, but 0.5 s at SIGTERM or `close()`", language=INTERRUPTS),
+    Sentence(r".*_job_stop_.*", "jobs", "docs/maintenance.md",
+             "A job that returns after the signal is recorded as interrupted"),
 ]

@@ -1,6 +1,7 @@
-"""The first example of each package, with steps of 0.4 s, never works beside the next leader when the network is cut.
+"""The first example of each client, with steps of 0.4 s, never works beside the next leader when the network is cut.
 
-One cut strikes the services and the shards of all packages. BELLWETHER_CUTS is the number of cuts for each of them.
+One cut strikes the services of all packages and of C++, and all shards.
+BELLWETHER_CUTS is the number of cuts for each of them.
 """
 
 import itertools
@@ -13,7 +14,7 @@ from collections import Counter, defaultdict
 
 import harness
 from harness import PYTHON, ROOT, manual, until
-from integration.clients import java
+from integration.clients import cpp, java
 from integration.clients.packages import shell
 
 CUTS = int(os.environ.get("BELLWETHER_CUTS", 3))
@@ -30,6 +31,21 @@ STEPS = {
     "java": 'System.out.print("NAME-" + SHARD + " " + lead.token() + " " + System.currentTimeMillis() + "\\n"); '
             f"new CompletableFuture<>().completeOnTimeout(null, {STEP}, TimeUnit.MILLISECONDS).join();",
 }
+# What the service of docs/client.md leaves to its program.
+CPP = """#include <iostream>
+#include <thread>
+std::thread worker;
+void start_work(client::Guard guard) {
+    worker = std::thread{[guard, token = guard.token().value] {
+        for (; guard.may_act(); std::this_thread::sleep_for(STEP * 1ms)) {
+            std::cout << "cpp_service-0 " << token << ' ' << std::chrono::system_clock::now().time_since_epoch() / 1ms
+                      << std::endl;
+        }
+    }};
+}
+void stop_work() { if (worker.joinable()) worker.join(); }
+int main() { lead(std::getenv("BELLWETHER_RUN_DIR")); }
+""".replace("STEP", str(STEP))
 SHARD_OF = {"python": "lead.shard", "node": "shard", "go": "lead.Shard", "java": "lead.shard()"}
 
 
@@ -49,7 +65,7 @@ def examples(package, language):
 def build(folder):
     """Returns the command of each election."""
     harness.need("go", "node", "javac")
-    commands = {}
+    commands = {"cpp_service": ["env", "ELECTION=cpp_service", cpp.build(folder / "cpp", ["Becoming the leader"], CPP)]}
     shell(f"""ln -s {harness.plain(ROOT)}/client .
               ln -s client/python/bellwether .
               mkdir node_modules; ln -s ../client/node node_modules/bellwether-client
