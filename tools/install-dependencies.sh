@@ -10,8 +10,8 @@ Usage: tools/install-dependencies.sh [OPTION...]
   --gate     also install what the gate, .ci/run, needs: linters, clang, and the languages of the client packages
   --ci       also install what its stages need: a browser, and the servers HAProxy, nginx, PostgreSQL and PgBouncer,
              which Debian starts; cron, Prometheus, Alertmanager, OpenRC, supervisord and logrotate it only unpacks.
-             With micromamba, it also installs Nomad, a new Go, a new Python with its web servers, and the oldest Python,
-             Node.js and Go that the clients promise, for the tests alone
+             With micromamba, it also installs Nomad, Bun, a new Go, a new Python with its web servers, and the oldest
+             Python, Node.js and Go that the clients promise, for the tests alone
   --archive  also install what tests/release/run.sh needs: qemu, and the server etcd, which Debian starts
   --programs also install what the stage `programs` runs: Celery, gunicorn, Sidekiq, and the server Redis, which Debian
              starts
@@ -88,6 +88,7 @@ new_python=/usr/local/libexec/bellwether-tests/new-python
 supervisors=/usr/local/libexec/bellwether-tests/supervisors
 nomad=/usr/local/libexec/bellwether-tests/nomad
 new_go=/usr/local/libexec/bellwether-tests/new-go
+bun=/usr/local/libexec/bellwether-tests/bun
 for argument in "$@"; do
     case $argument in
         --test) packages+=("${test_packages[@]}") ;;
@@ -104,6 +105,7 @@ for argument in "$@"; do
             [[ -x $supervisors/usr/sbin/logrotate ]] || unpacked+=(supervisors)
             [[ -x $nomad/bin/nomad ]] || ! command -v micromamba >/dev/null || unpacked+=(nomad)
             [[ -x $new_go/bin/go ]] || ! command -v micromamba >/dev/null || unpacked+=(new-go)
+            [[ -x $bun/bin/bun ]] || ! command -v micromamba >/dev/null || unpacked+=(bun)
             ;;
         --programs) packages+=("${program_packages[@]}") ;;
         --archive) packages+=(cpio etcd-server qemu-system-arm) ;;
@@ -201,6 +203,7 @@ install_missing() {
             new-python) install_new_python ;;
             supervisors) unpack_supervisors ;;
             nomad) "${as_root[@]}" "$(command -v micromamba)" create -qy -p "$nomad" -c conda-forge nomad ;;
+            bun) "${as_root[@]}" "$(command -v micromamba)" create -qy -p "$bun" -c conda-forge bun ;;
             new-go) "${as_root[@]}" "$(command -v micromamba)" create -qy -p "$new_go" -c conda-forge 'go-nocgo>=1.26' ;;
         esac || return
     done

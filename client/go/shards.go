@@ -28,7 +28,7 @@ func (e Election) LeadShards(ctx context.Context, shards int, work Work) error {
 		if err != nil {
 			return err
 		}
-		return s.serve(e.open(socket, query, metadata, since))
+		return s.serve(e.open(ctx, socket, query, metadata, since))
 	})
 	if ctx.Err() != nil {
 		err = ctx.Err()

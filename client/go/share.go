@@ -12,18 +12,17 @@ import (
 // A share is the shards of this process: docs/http.md, "Shards". It outlasts the streams that bring them. Only the
 // goroutine of LeadShards touches it; the others send it functions to call.
 type share struct {
-	ctx          context.Context
-	election     Election
-	shards       int
-	work         Work
-	seats        map[int]*seat
-	calls        chan func()
-	ended        chan struct{}
-	unsent       []report
-	hasStream    bool
-	takesReports bool // The daemon of this stream has offered that.
-	hasWorked    bool
-	isLeaving    bool
+	ctx       context.Context
+	election  Election
+	shards    int
+	work      Work
+	seats     map[int]*seat
+	calls     chan func()
+	ended     chan struct{}
+	unsent    []report
+	hasStream bool
+	hasWorked bool
+	isLeaving bool
 }
 
 // A seat is what this process has of one shard.
@@ -62,7 +61,7 @@ func (s *share) serve(stream *session) (err error) {
 		defer close(sent)
 		stream.sendReports(reporting, reports)
 	}()
-	s.hasStream, s.takesReports = true, false
+	s.hasStream = true
 	for cancelled := s.ctx.Done(); err == nil && (!s.isLeaving || s.any((*term).holdsUpParting)); {
 		var sender chan<- report
 		var next report
@@ -180,8 +179,6 @@ func (s *share) outlastDeadlines() {
 // hear returns why the stream is over, if it is.
 func (s *share) hear(heard event) error {
 	switch heard.Event {
-	case "joined":
-		s.takesReports = heard.Reports
 	case "granted":
 		s.take(heard)
 		s.extend(s.seats[heard.Shard], heard)
@@ -339,7 +336,7 @@ func (s *share) release(at *seat, t *term) {
 
 // reportOfRun says "started" or "ended", and keeps the token.
 func (s *share) reportOfRun(what string, t *term, outcome url.Values) {
-	if s.hasStream && s.takesReports {
+	if s.hasStream {
 		s.unsent = append(s.unsent, reportOf(fmt.Sprintf("-%d/%s", t.lead.Shard, what), t.lead.Token, outcome))
 	}
 }

@@ -12,6 +12,7 @@ const { IS_LINUX, PORT_FILE, monotonicNs, uptimeNs } = require('./lib/platform')
 const { FINAL_REASONS, refusalOf } = require('./lib/refusals');
 
 const LEASE = 60000;
+const CLEAN_STOP = '143'; // It is no result of the work, so a test sees no status.
 
 const lineOf = (fields) => `${JSON.stringify(fields)}\n`;
 
@@ -209,7 +210,7 @@ class FakeNode {
       } else if (!('secret' in query)) {
         keepOpen(this.candidates, lineOf({ event: 'alive' }));
         this.welcome(stream, query);
-      } else if (/\/(leaving|ready)$/.test(stream.path) || this.hear(stream.path, query)) {
+      } else if (/\/(ended|leaving|ready)$/.test(stream.path) || this.hear(stream.path, query)) {
         response.end(lineOf({}));
       } else {
         response.writeHead(404).end(lineOf({ error: 'no process leads here with this token', code: 'no_session' }));
@@ -222,7 +223,7 @@ class FakeNode {
     stream.secret = `fake-${++this.sessions}`;
     if (isLock) stream.lock = stream.path.slice('/lead/'.length);
     stream.write(lineOf({
-      event: 'joined', secret: stream.secret, unused: true, slot: query.time && Number(query.time),
+      event: 'joined', secret: stream.secret, unused: true, reports: true, slot: query.time && Number(query.time),
       shards: query.shards && stream.shards, lock: isLock || undefined,
     }));
     this.tellWaiters();
@@ -248,7 +249,8 @@ class FakeNode {
         grant.hasStarted = true;
         continue;
       }
-      Object.assign(grant, { hasStopped: true, status: status && Number(status), failure });
+      Object.assign(grant, { hasStopped: true, failure });
+      if (status && status !== CLEAN_STOP) grant.status = Number(status);
       this.announce({ leader: null, reason: 'session_ended' }, grant);
       if (!grant.holder.shards) this.drop(grant.holder);
     }

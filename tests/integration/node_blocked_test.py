@@ -14,6 +14,8 @@ from integration.clients.packages import oldest
 
 PACKAGE = ROOT / "client/node"
 LEASE, SESSION_TIMEOUT = 2, 3  # Seconds.
+BUN = "/usr/local/libexec/bellwether-tests/bun/bin/bun"
+BUN_ALONE = {"DO_NOT_TRACK": "1", "BUN_RUNTIME_TRANSPILER_CACHE_PATH": "0"}  # It sends no report, and keeps no cache.
 
 # block() lasts until a line of input.
 PRELUDE = """const fs = require('node:fs');
@@ -117,6 +119,33 @@ class Blocks(_Programs):
         service, = self.begin(a, code % 1, ["service"])
         a.spawn("bellwether", "pause", "service")
         service.until_says("may act: false")
+
+    def test_after_a_block_many_locks_wait_for_one_heartbeat_and_not_for_one_each(self):
+        mesh = self.hosts(start=False)
+        mesh.timing = {"lease": f"{LEASE}s", "heartbeat": "400ms"}
+        mesh.give(mesh.file())
+        mesh.boot()
+        code = """let held = 0, finish;
+        const finished = new Promise((resolve) => { finish = resolve; });
+        const locks = Array.from({ length: 60 }, (_, i) => lock(`task${i}`, async ({ mayAct }) => {
+          held++;
+          await finished;
+          return mayAct();
+        }));
+        (async () => {
+          while (held < 60) await sleep(50);
+          nap(%d);
+          const since = Date.now();
+          %s
+          finish();
+          say((await Promise.all(locks)).filter(Boolean).length, Date.now() - since);
+        })()"""
+        for then in "await sleep(50);", "":  # First the timers of the locks ask, and then their work does.
+            program = self.start(mesh["a"], code % (2000 * LEASE, then))
+            self.assertEqual(program.wait(), 0, program.output())
+            kept, milliseconds = map(int, program.output().split())
+            self.assertEqual(kept, 60)
+            self.assertLess(milliseconds, 20 * 400)
 
     def test_a_blocked_call_that_waits_holds_up_no_other_host(self):
         a, b, _ = self.hosts()
@@ -316,6 +345,25 @@ class Surroundings(_Programs):
         self.assert_succeed([a.spawn(*node, self.script(self.KEEPS.replace("nap(", "void (")))])
         a.spawn(*node, self.script(self.KEEPS)).until_says("add --allow-worker")
         self.assert_succeed([a.spawn(*node, "--allow-worker", self.script(self.KEEPS))])
+
+    def test_a_deleted_working_directory_is_named_as_the_cause_of_a_missing_thread(self):
+        a, _, _ = self.hosts()
+        program = a.spawn("sh", "-c", 'rmdir "$PWD" && exec "$@"', "sh", oldest("node"), self.script(self.KEEPS),
+                          cwd=self.folder())
+        program.until_says("The working directory of this process was deleted")
+        self.assertNotIn("--allow-worker", program.output())
+
+    def test_under_bun_a_call_fails_with_the_reason_and_the_fake_works(self):
+        harness.need(BUN)
+        a, _, _ = self.hosts()
+        program = a.spawn(BUN, self.script("lock('lock', () => say('works'))"), env=BUN_ALONE)
+        self.assertNotEqual(program.wait(), 0)
+        self.assertIn("Bun cannot lead", program.output())
+        code = """require(%r).FakeNode.start().then(async (node) => {
+          await Promise.all([lock('lock', () => say('works'), { runDir: node.runDir }), node.grant()]);
+          await node.close();
+        })"""
+        self.assertEqual(run(BUN, self.script(code % str(PACKAGE / "testing.js")), env=BUN_ALONE).out.strip(), "works")
 
 
 if __name__ == "__main__":

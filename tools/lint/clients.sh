@@ -6,7 +6,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit
 
 export NODE_PATH=/usr/share/nodejs # Only Debian's own build of Node.js looks there by itself.
 drivers=$PWD/tests/integration/clients
-ways=("$PWD"/tests/integration/{ends,waiting,combined,defaults})
+ways=("$PWD"/tests/integration/{ends,waiting,combined,defaults,nested})
 status=0
 fail() {
     echo "$1 failed" >&2

@@ -19,7 +19,10 @@ import (
 	"bellwether/internal/platform"
 )
 
-const alive = `{"event":"alive"}` + "\n"
+const (
+	alive     = `{"event":"alive"}` + "\n"
+	cleanStop = "143" // It is no result of the work, so a test sees no status.
+)
 
 type fields map[string]any
 
@@ -145,8 +148,8 @@ func (n *Node) begin(s *stream, request *http.Request, refused *refusal) (signOf
 		return ":\n\n"
 	case request.Method == http.MethodGet:
 		s.write(jsonOf(n.news[n.shardOf(s)]) + "\n")
-	case query.Has("secret") && (strings.HasSuffix(s.path, "/leaving") || strings.HasSuffix(s.path, "/ready")):
-		s.say(fields{}) // Only the test grants shards.
+	case query.Has("secret") && !strings.HasSuffix(s.path, "/started") && !strings.HasSuffix(s.path, "/stopped"):
+		s.say(fields{}) // "ended" keeps the token, and only the test grants shards.
 	case query.Has("secret") && query.Has("unused") && !query.Has("token"):
 		n.giveUp(query.Get("secret"))
 	case query.Has("secret"):
@@ -164,8 +167,8 @@ func (n *Node) join(s *stream, query url.Values) {
 	s.shards, _ = strconv.Atoi(query.Get("shards"))
 	slot, _ := strconv.ParseInt(query.Get("time"), 10, 64)
 	n.candidates = append(n.candidates, s)
-	s.say(fields{
-		"event": "joined", "secret": s.secret, "slot": slot, "shards": s.shards, "lock": s.isLock, "unused": true})
+	s.say(fields{"event": "joined", "secret": s.secret, "slot": slot, "shards": s.shards, "lock": s.isLock,
+		"unused": true, "reports": true})
 	n.tellWaiters()
 }
 
@@ -203,7 +206,7 @@ func (n *Node) hear(s *stream, query url.Values) {
 			g.hasStarted = true
 			continue
 		}
-		if g.hasStopped = true; status != "" {
+		if g.hasStopped = true; status != "" && status != cleanStop {
 			g.status, _ = strconv.Atoi(status)
 		}
 		g.wasStuck = query.Get("failure") == "stuck"

@@ -11,7 +11,8 @@ const { Session, requestOf } = require('./session');
 const { Wait } = require('./wait');
 
 // Opens one session after the other, and returns the first that leads; or null after `options.signal`.
-async function campaign(election, options, wishes, wait = new Wait(options.timeout)) {
+// `marks` gives the further headers of a session. An older daemon would refuse a parameter that it does not know.
+async function campaign(election, options, wishes, { wait = new Wait(options.timeout), marks = () => ({}) } = {}) {
   const { priority, runDir, signal } = options;
   const query = new URLSearchParams({ ...wishes, ...wishesOf(options) });
   if (priority !== undefined) query.set('priority', priority);
@@ -25,7 +26,7 @@ async function campaign(election, options, wishes, wait = new Wait(options.timeo
   try {
     while (!waiting.signal.aborted) {
       try {
-        const session = new Session(await find(runDir), request);
+        const session = new Session(await find(runDir), { ...request, headers: { ...request.headers, ...marks() } });
         await session.awaitGrant(waiting.signal, signal);
         return session;
       } catch (error) {
@@ -44,14 +45,14 @@ async function campaign(election, options, wishes, wait = new Wait(options.timeo
 }
 
 // Work that had to stop has not failed.
-function outcomeOf({ ended, failed }, session, { signal }) {
+function outcomeOf({ ended, failed }, { signal }) {
   if (!ended) return failed ? FAILED : undefined;
-  return ended.code === 'cancelled' && isStopped(signal) && session.reportsEnd ? CLEAN_STOP : undefined;
+  return ended.code === 'cancelled' && isStopped(signal) ? CLEAN_STOP : undefined;
 }
 
 // Reports the result of Session.hold(), and ends the session. Returns whether the daemon has accepted a `stopped`.
 async function release(session, result, options) {
-  const outcome = outcomeOf(result, session, options);
+  const outcome = outcomeOf(result, options);
   const isAccepted = !result.isStuck &&
     await (mayGoOn(result, options) ? session.reportEnd(outcome) : session.report('stopped', outcome));
   session.close();
@@ -63,7 +64,7 @@ async function lead(election, work, options = {}) {
   check('lead', election, options);
   const complain = (text) => warn(election, options, text);
   for (;;) {
-    const session = await campaign(election, options, promisesOf(options));
+    const session = await campaign(election, options, promisesOf(options), { marks: () => ({ Service: 1 }) });
     if (!session) return;
     const result = await session.hold(work, options, complain);
     await release(session, result, options);

@@ -4,6 +4,7 @@
 const { BellwetherError } = require('./error');
 const { warn } = require('./http');
 const { campaign, release } = require('./lead');
+const { lockAround, runAsOutermost } = require('./nesting');
 const { check, promisesOf } = require('./options');
 const { hasOwnError } = require('./outcome');
 const { LockWait } = require('./wait');
@@ -14,11 +15,14 @@ async function lock(name, work, options = {}) {
   }
   check('lock', name, options);
   const wishes = { lock: 1, ...promisesOf(options) };
-  const session = await campaign(name, { ...options, priority: undefined }, wishes, new LockWait(options.timeout));
+  const around = lockAround();
+  const marks = () => (around?.isHeld ? { 'Inner-Lock': 1 } : {});
+  const wait = new LockWait(options.timeout);
+  const session = await campaign(name, { ...options, priority: undefined }, wishes, { wait, marks });
   if (!session) throw options.signal.reason;
   let value;
   const result = await session.hold(async (leadership) => {
-    value = await work(leadership);
+    value = await (around ? work(leadership) : runAsOutermost(work, leadership));
   }, options, (text) => warn(name, options, text));
   const isReleased = await release(session, result, options);
   const { ended, error } = result;

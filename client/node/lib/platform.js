@@ -6,6 +6,7 @@ const os = require('node:os');
 const { BellwetherError } = require('./error');
 
 const IS_LINUX = process.platform === 'linux';
+const OTHER_RUNTIME = (process.versions.bun && 'Bun') || (process.versions.deno && 'Deno');
 const PORT_FILE = 'fake.port'; // In the run directory of a FakeNode on other systems. It names a port of 127.0.0.1.
 
 function openUptime() {
@@ -39,10 +40,9 @@ const UPTIME_STEP = uptimeFile === undefined ? 1e9 : 1e7; // Without that file, 
 
 // The error for a line that was sent later than now.
 function clockError() {
-  const runtime = (process.versions.bun && 'Bun') || (process.versions.deno && 'Deno');
-  return new BellwetherError('clock', runtime
-    ? `${runtime} cannot lead, because its process.hrtime is not that of the system: run this program with Node.js`
+  return new BellwetherError('clock', OTHER_RUNTIME
+    ? `${OTHER_RUNTIME} cannot lead, because its process.hrtime is not the system's: run this program with Node.js`
     : 'the clock of the daemon is ahead of that of this process: run both on one kernel and in one time namespace');
 }
 
-module.exports = { IS_LINUX, PORT_FILE, UPTIME_STEP, clockError, monotonicNs, uptimeNs };
+module.exports = { IS_LINUX, OTHER_RUNTIME, PORT_FILE, UPTIME_STEP, clockError, monotonicNs, uptimeNs };

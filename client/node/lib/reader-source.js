@@ -124,6 +124,8 @@ class Stream {
     if (stops) this.beginGrace(stops);
     if (this.works.has(ends)) this.forget(this.works.get(ends));
     if (waitsUntil === undefined) return;
+    // The other locks of the program need a new deadline too. In turn, each would wait for a heartbeat of its own.
+    streams.forEach((stream) => stream.socket.resume());
     clearTimeout(this.waiting);
     const answer = () => setImmediate(() => this.tell({ waitedUntil: waitsUntil })); // The socket is read first.
     this.waiting = setTimeout(answer, Math.max(1, waitsUntil - now()));

@@ -2,6 +2,7 @@
 'use strict';
 
 const { Worker } = require('node:worker_threads');
+const { OTHER_RUNTIME } = require('./platform');
 const source = require('./reader-source');
 
 // The thread loads no hook of the program, and leaves its standard output alone. The usual room for compiled code would
@@ -40,6 +41,8 @@ class Reader {
 
 // Lets the thread open a stream. Returns a function to call when that is closed. Throws if Node.js allows no thread.
 function readInThread(wish, onFailure) {
+  // Bun does not fill the buffer of `onread`, so the thread would hear nothing.
+  if (OTHER_RUNTIME) throw new Error(`it needs Node.js, and this is ${OTHER_RUNTIME}`);
   current = current || new Reader();
   return current.open(wish, onFailure);
 }

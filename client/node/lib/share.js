@@ -193,7 +193,7 @@ class Share {
 
   // Says `started` or `ended`, and keeps the token.
   reportOfRun(what, shard, { token }, outcome) {
-    if (this.session && this.session.reportsEnd) this.report(`-${shard}/${what}`, { token, ...outcome });
+    this.report(`-${shard}/${what}`, { token, ...outcome });
   }
 
   // One at a time, as a drain revokes all shards at once. The daemon extends a token until it has heard.

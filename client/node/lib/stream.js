@@ -13,9 +13,13 @@ const [OFFERED, TAKEN, DECLINED] = [0, 1, 2];
 const [SIGNS, HAS_STRUCK] = [0, 1];
 
 const SLOW_THREAD = 1000; // Milliseconds that the other thread may need to answer.
-const STARVED_LOOP = 'the work takes step after step without a turn of the event loop. So no handler of SIGTERM runs ' +
-  'and no other shard works, and without stuckAfter the lead ends after five minutes. Between the steps, write ' +
+const STARVED_LOOP = 'the work takes step after step without a turn of the event loop. So no timer and no handler of ' +
+  'SIGTERM runs, and without stuckAfter the lead ends after five minutes. Between the steps, write ' +
   '`await setImmediate()`, from node:timers/promises';
+const REMEDIES = {
+  ERR_ACCESS_DENIED: '. Under --permission, add --allow-worker',
+  ENOENT: '. The working directory of this process was deleted: start the process in one that stays',
+};
 
 let hasWarned = false;
 
@@ -45,7 +49,7 @@ class Stream {
   async loseThread(why) {
     this.closePort();
     if (this.received) return this.fail(new Error(`the thread of the package has failed: ${why.message}`));
-    this.lackOfThread = why.message;
+    this.lackOfThread = `(${why.message})${REMEDIES[why.code] || ''}`;
     const { address, path, query, headers, body } = this.wish;
     const { signal } = this.closing;
     try {

@@ -151,9 +151,7 @@ class _Term(Lead):
             super().__exit__(kind, error, trace)
 
     def _outcome_after(self, error: BaseException | None) -> Outcome:
-        if self._is_stopped and (session := self._session) and session.reports_end:
-            return CLEAN_STOP
-        return super()._outcome_after(error)
+        return CLEAN_STOP if self._is_stopped else super()._outcome_after(error)
 
     def _may_go_on_after(self, error: BaseException | None) -> bool:
         """After `stop`, an error may stem from a cancelled step, which `release_on_error` does not cover."""

@@ -266,8 +266,7 @@ class Share:
 
     def _report_end(self, lead: Shard, outcome: Outcome) -> None:
         """Says how the run has ended, and keeps the token."""
-        if self._stream and self._stream[0].reports_end:
-            self._report(f"-{lead.shard}/ended", token=lead.token, **outcome)
+        self._report(f"-{lead.shard}/ended", token=lead.token, **outcome)
 
     def _report(self, suffix: str, **fields: object) -> None:
         if self._stream and (self._has_worked or not self._is_leaving):  # Otherwise leave() declines all tokens.

@@ -30,6 +30,7 @@ from bellwether._refusals import FINAL_REASONS, refusal_of
 
 PATIENCE = 5.0  # Seconds that a test waits for the program.
 LEASE = 60.0
+CLEAN_STOP = "143"  # It is no result of the work, so a test sees no status.
 
 
 class FakeNode:
@@ -43,8 +44,6 @@ class FakeNode:
     its lock, the node speaks to that call, and tells the other calls for that name that the lock is held. After
     announce("b") it tells all calls so, as if the host b held their locks.
     """
-
-    _offers: Mapping[str, object] = {}  # Without `reports`, a clean stop has no status, which tests may rely on.
 
     def __init__(self) -> None:
         self._folder = tempfile.TemporaryDirectory(prefix="bellwether-")
@@ -231,7 +230,7 @@ class FakeNode:
             if query.get("lock") == "1":
                 request.lock = self._locks.add(request.name, request.write)
                 request.secret, more["lock"] = request.lock.secret, True
-            request.reply(_line(event="joined", session=1, secret=request.secret, unused=True, **self._offers, **more))
+            request.reply(_line(event="joined", session=1, secret=request.secret, unused=True, reports=True, **more))
             self._locks.tell_waiters()
             self._changed.notify_all()
         request.await_end('{"event": "alive"}\n')
@@ -263,11 +262,12 @@ class FakeNode:
         request.reply(_line(started=int(query["token"])))
 
     def _note(self, request: _Request) -> None:
-        """`leaving` and `ready` change nothing here, because only the test grants shards."""
+        """`ended` keeps the token. `leaving` and `ready` change nothing, because only the test grants shards."""
         request.reply(_line())
 
     def _stop(self, request: _Request, query: Mapping[str, str]) -> None:
         token = int(query.get("token", 0))  # Without one, a process gives up all its shards.
+        query = {name: value for name, value in query.items() if (name, value) != ("status", CLEAN_STOP)}
         with self._changed:
             if query.get("secret", "").startswith(Call.PREFIX):
                 self._unlock(request, query)

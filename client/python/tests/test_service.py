@@ -19,9 +19,7 @@ from tests.test_lead import eventually
 
 
 class Node(FakeNode):
-    """It offers what a real daemon does, and keeps each report as its name and its status."""
-
-    _offers = {"reports": True}
+    """It keeps each report as its name and its status."""
 
     def __init__(self) -> None:
         self.reports: list[tuple[str, str | None]] = []

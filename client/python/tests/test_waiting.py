@@ -14,9 +14,7 @@ from tests.test_lead import eventually
 
 
 class Node(FakeNode):
-    """It offers what a real daemon does, and keeps each `stopped`."""
-
-    _offers = {"reports": True}
+    """It keeps each `stopped`."""
 
     def __init__(self):
         self.stops = []

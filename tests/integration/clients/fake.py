@@ -22,10 +22,10 @@ class Node(testing.FakeNode):
 
     lease = staticmethod(testing._lease)
 
-    def __init__(self, offers_reports=False):
+    def __init__(self):
         self.sessions, self.stops, self.notes = [], [], []
+        self.heads = []  # For each session, its name and its headers.
         self.ends = {}  # For each token, the failure or else the status of `ended`.
-        self._offers = {"reports": True} if offers_reports else {}
         super().__init__()
 
     @property
@@ -35,6 +35,7 @@ class Node(testing.FakeNode):
 
     def _lead(self, request, query, metadata):
         self._last_session = request
+        self.heads.append((request.name, request.headers))
         self.sessions.append(query)
         super()._lead(request, query, metadata)
 

@@ -12,7 +12,7 @@ from .fake import Node, order
 
 class Reports:
     def offering(self, *words, **variables):
-        node = self.enterContext(Node(offers_reports=True))
+        node = self.enterContext(Node())
         driver = self.start(node, *words, **variables)
         until(lambda: node.sessions, "it wants to lead")
         return node, driver
@@ -32,16 +32,11 @@ class Reports:
         until(lambda: node.ends == {token: "stuck"}, "it reports the end")
         self.assertEqual((node.sessions[0]["reports_start"], node.has_started(token), node.stops), ("1", False, []))
 
-    def test_a_daemon_that_offers_no_reports_gets_none(self):
-        node, driver, *_ = self.sharing(1, 3, FORKS="1", STUCK_AFTER="1")
-        driver.until_says("ended 3 stuck")
-        holds(lambda: not (node.notes or node.stops or node._started), "it says nothing", 0.5)
-
     def test_a_call_that_gives_up_says_that_it_has_begun_nothing(self):
         for words, variables, status in ((("lead", "jobs"), {"TIMEOUT": "1"}, {}), (("once", 60), {"TIMEOUT": "1"}, {}),
                                          (("lead", "jobs"), {}, {"status": "143"}),
                                          (("shards", 12), {}, {"status": "143"})):
-            node = self.enterContext(Node(offers_reports=True))
+            node = self.enterContext(Node())
             driver = self.start(node, *words, **variables)
             if variables:
                 self.assert_ends(driver, 1, r"(?m)did not lead .*(1 ?s\)?|1000 ms)$")  # It guesses no cause.
@@ -53,7 +48,7 @@ class Reports:
 
     def test_a_call_that_gives_up_before_it_has_joined_waits_for_its_secret(self):
         def reports(words, is_cancelled):
-            node = self.enterContext(Node(offers_reports=True))
+            node = self.enterContext(Node())
             lead, drivers = node._lead, []
 
             def join_late(*request):

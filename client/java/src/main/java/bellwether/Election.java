@@ -144,7 +144,7 @@ public final class Election {
      * allows no grace. The call fails with {@code bad_request} if the daemon cannot wait so long.
      *
      * @param grace up to 1 h, or more than 1 s below a {@code handover_timeout} that the file sets. By default,
-     *     {@code once} has 25 s, or as much of that as the daemon gives. {@code lead} and shards have 8 s, but none at
+     *     {@code once} has 25 s, or as much of that as the daemon gives. {@code lead} and shards have 8 s, but 0.5 s at
      *     SIGTERM or {@link Call#close()}. A lock has none, but see {@link #lock} for SIGTERM
      * @return an election with this setting
      */

@@ -2,7 +2,7 @@ package bellwether;
 
 /** A service or a lock: a candidacy that tells the daemon how each run fares. */
 abstract class Reporting extends Single {
-    private Reports reports; // Null unless a run is under way, and the daemon takes its reports.
+    private Reports reports; // Null unless a run is under way.
 
     Reporting(Options options, Grace byDefault) {
         super(options, byDefault);
@@ -10,7 +10,7 @@ abstract class Reporting extends Single {
 
     /** Follows the work to its end, and ends the session. Returns whether the daemon has taken the token back. */
     final boolean serveTerm() {
-        if (takesReports()) reports = new Reports(session, this);
+        reports = new Reports(session, this);
         boolean isOver = awaitEnd();
         if (!isOver) step(Moment.now()); // The work may have ended after the last step.
         closeReports(isOver || breach != null ? 0 : Connection.SILENCE);
@@ -22,7 +22,7 @@ abstract class Reporting extends Single {
     // Work that returns has no status, as it may be a lock.
     private String outcome() {
         if (term.hasEndedByItself() && term.failure() == null) return "";
-        return takesReports() ? term.outcomeOrStop() : term.outcome();
+        return term.outcomeOrStop();
     }
 
     @Override

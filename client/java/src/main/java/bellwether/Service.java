@@ -10,6 +10,11 @@ final class Service extends Reporting {
     }
 
     @Override
+    String marks() {
+        return "Service: 1\r\n";
+    }
+
+    @Override
     void run() {
         while (campaign(new Wait(options.timeout == 0 ? Options.FOR_EVER : options.timeout), work, options.executor)) {
             serveTerm();

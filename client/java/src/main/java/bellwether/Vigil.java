@@ -7,7 +7,7 @@ package bellwether;
  */
 final class Vigil {
     /** The next holder waits so long after a lost lease, unless half a lease is less. */
-    private static final long STEP_MARGIN = 500_000_000;
+    static final long STEP_MARGIN = 500_000_000;
 
     private long patience; // For how long the process listens.
     private long rest; // Until the work ends, as of lookedAt.

@@ -25,6 +25,7 @@ import java.util.function.BooleanSupplier;
  */
 public final class FakeNode implements AutoCloseable {
     private static final int NO_SHARD = -1;
+    private static final String CLEAN_STOP = "143"; // It is no result of the work, so a test sees no status.
     private static final Duration NOMINAL_LEASE = Duration.ofMinutes(1);
 
     private static final class Grant {
@@ -162,7 +163,8 @@ public final class FakeNode implements AutoCloseable {
     public synchronized OptionalInt awaitStopped(long token) {
         await(() -> hasStopped(token), "no process has stopped acting with token " + token);
         String status = grantOf(token).stop.get("status");
-        return status == null ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(status));
+        return status == null || status.equals(CLEAN_STOP) ? OptionalInt.empty()
+                : OptionalInt.of(Integer.parseInt(status));
     }
 
     /**
@@ -372,8 +374,8 @@ public final class FakeNode implements AutoCloseable {
     private void join(Exchange stream) {
         stream.secret = "fake-" + ++sessions;
         candidates.add(stream);
-        stream.say(Map.of("event", "joined", "secret", stream.secret, "unused", true, "slot", stream.number("time"),
-                "shards", stream.number("shards"), "lock", stream.isLock()));
+        stream.say(Map.of("event", "joined", "secret", stream.secret, "unused", true, "reports", true,
+                "slot", stream.number("time"), "shards", stream.number("shards"), "lock", stream.isLock()));
         if (stream.isLock()) locks.join(stream);
     }
 

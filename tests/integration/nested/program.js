@@ -1,0 +1,28 @@
+// The program for Node.js. __init__.py describes it.
+'use strict';
+
+const fs = require('node:fs');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { lock } = require('bellwether-client');
+
+const { ELECTION, SHAPE } = process.env;
+
+async function serve(number) {
+  for (;;) {
+    await lock(`${ELECTION}_order${number}`, async () => {
+      console.log('holds');
+      do await sleep(100); while (!fs.existsSync('go'));
+      await lock(`${ELECTION}_ledger`, () => console.log('books'));
+    });
+  }
+}
+
+const visit = (page) => lock(`${ELECTION}_page${page % 8}`, async () => {
+  console.log('visits');
+  await sleep(200);
+  visit(page + 1);
+  await sleep(400);
+});
+
+if (SHAPE === 'chain') visit(0);
+else [0, 1, 2, 3].forEach(serve);
