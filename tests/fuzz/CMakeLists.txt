@@ -8,11 +8,12 @@ bellwether_library(
     LINK bellwether_node bellwether_config bellwether_protocol cppzmq spdlog::spdlog nlohmann_json::nlohmann_json)
 
 bellwether_library(bellwether_smoke SOURCES ${CMAKE_CURRENT_SOURCE_DIR}/smoke.cpp)
+
+# The seeds follow the messages and files of the product, so each build writes them anew.
+set(corpora ${CMAKE_CURRENT_BINARY_DIR}/corpus)
 bellwether_program(fuzz-seeds SOURCES ${CMAKE_CURRENT_SOURCE_DIR}/seeds_main.cpp LINK bellwether_fuzz)
-if(BELLWETHER_ALL_TESTS)
-    add_test(NAME fuzz_seeds COMMAND fuzz-seeds --check ${CMAKE_CURRENT_SOURCE_DIR}/corpus)
-    set_tests_properties(fuzz_seeds PROPERTIES LABELS long)
-endif()
+add_custom_command(TARGET fuzz-seeds POST_BUILD COMMAND ${CMAKE_COMMAND} -E rm -rf ${corpora}
+                   COMMAND fuzz-seeds ${corpora} VERBATIM)
 
 # How many mutations the smoke test tries, where the usual number takes too long or finds too little.
 set(mutations 5000)
@@ -29,15 +30,16 @@ bellwether_sources(fuzzers tests/fuzz/*_fuzz.cpp)
 foreach(source IN LISTS fuzzers)
     get_filename_component(program ${source} NAME_WE)
     string(REGEX REPLACE "_fuzz$" "" name ${program})
-    set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${program})
+    set(corpus ${corpora}/${program})
     set(dictionary ${CMAKE_CURRENT_SOURCE_DIR}/dictionaries/${program}.dict)
     if(BELLWETHER_SANITIZE MATCHES "fuzzer")
         bellwether_program(${program} SOURCES ${source} ${sources_of_${program}} LINK bellwether_fuzz)
         target_link_options(${program} PRIVATE -fsanitize=fuzzer)
-        # libFuzzer adds what it finds to the first directory, so that one is not ours.
+        add_dependencies(${program} fuzz-seeds)
         continue()
     endif()
     bellwether_program(${program} SOURCES ${source} ${sources_of_${program}} LINK bellwether_smoke bellwether_fuzz)
+    add_dependencies(${program} fuzz-seeds)
     if(NOT BELLWETHER_ALL_TESTS)
         continue()
     elseif(DEFINED mutations_of_${program})

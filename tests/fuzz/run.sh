@@ -51,6 +51,6 @@ export UBSAN_OPTIONS=print_stacktrace=1
 status=0
 "$build/bin/$target" -max_len="${longest[$target]:-64}" -max_total_time="$seconds" -timeout=20 -entropic=0 \
     -print_final_stats=1 -dict="tests/fuzz/dictionaries/$target.dict" -artifact_prefix="$work/" \
-    "$work/$target" "tests/fuzz/corpus/$target" || status=$?
+    "$work/$target" "$build/tests/fuzz/corpus/$target" || status=$?
 echo "run.sh: the corpus is now in $work/$target, findings are in $work"
 exit "$status"

@@ -237,9 +237,13 @@ void Scene::session_speaks() {
             SessionJoin join{.election = election(), .metadata = {}, .priority = {}, .forks = (of & 0x20U) != 0};
             if ((of & 0x40U) != 0) join.metadata = {0x81, 0xa1, 's', of};
             if ((of & 0x80U) != 0) join.priority = Priority{static_cast<std::uint16_t>(of % 4)};
+            const std::uint8_t kind = choices_->byte();
+            join.kills = (kind & 1U) != 0;
+            join.is_lock = (kind & 2U) != 0;
+            join.is_inner = join.is_lock && (kind & 4U) != 0;
             return step(SessionEvent{session, std::move(join)});
         }
-        case 2: return step(SessionEvent{session, SessionAlive{}});
+        case 2: return step(SessionEvent{session, SessionAlive{.stuck_after = of / 32 * std::chrono::seconds{5}}});
         case 3:
         case 4: return step(SessionEvent{session, SessionRevoked{last_granted_}});
         case 5: return step(SessionEvent{session, SessionResign{}});

@@ -1,11 +1,7 @@
-// Writes the corpora of tests/fuzz/corpus, or compares them with what it would write.
-//
-//     fuzz-seeds DIRECTORY            writes DIRECTORY/FUZZER/NAME
-//     fuzz-seeds --check DIRECTORY    ends with 1 if a file there is missing or differs
+// Writes the seeds of each fuzzer to DIRECTORY/FUZZER/NAME. The build runs it.
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <string_view>
 
 #include "tests/fuzz/seeds.hpp"
@@ -23,35 +19,17 @@ void write(const fs::path& file, const Input& bytes) {
     stream.close();
 }
 
-bool is_there(const fs::path& file, const Input& bytes) {
-    std::ifstream stream{file, std::ios::binary};
-    const Input found{std::istreambuf_iterator<char>{stream}, {}};
-    if (stream && found == bytes) return true;
-    std::fprintf(stderr, "%s is not what fuzz-seeds writes\n", file.c_str());
-    return false;
-}
-
 }  // namespace
 
 int main(int argc, char** argv) {
-    const bool check = argc == 3 && std::string_view{argv[1]} == "--check";
-    const std::string_view last = argc > 1 ? argv[argc - 1] : "--help";
-    if ((!check && argc != 2) || last.starts_with('-')) {
-        const bool is_asked_for = argc == 2 && last == "--help";
-        std::fprintf(is_asked_for ? stdout : stderr,
-                     "usage: fuzz-seeds [--check] DIRECTORY\nExample: fuzz-seeds --check tests/fuzz/corpus\n");
+    const std::string_view word = argc == 2 ? argv[1] : "-";
+    if (word.starts_with('-')) {
+        const bool is_asked_for = word == "--help";
+        std::fprintf(is_asked_for ? stdout : stderr, "usage: fuzz-seeds DIRECTORY\nExample: fuzz-seeds /tmp/corpus\n");
         return is_asked_for ? 0 : 2;
     }
-    const fs::path directory = last;
-    bool good = true;
     for (const auto& [fuzzer, seeds] : bellwether::fuzz::all_seeds()) {
-        for (const auto& [name, bytes] : seeds) {
-            if (check) {
-                good &= is_there(directory / fuzzer / name, bytes);
-            } else {
-                write(directory / fuzzer / name, bytes);
-            }
-        }
+        for (const auto& [name, bytes] : seeds) write(fs::path{word} / fuzzer / name, bytes);
     }
-    return good ? 0 : 1;
+    return 0;
 }

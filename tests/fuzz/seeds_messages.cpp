@@ -67,9 +67,18 @@ std::vector<ControlRequest> requests() {
             {.id = 7, .type = "transfer", .target = "nobody"}};
 }
 
+session::Campaign inner_lock() {
+    return {.election = *ElectionName::parse("lock"), .priority = Priority{1}, .is_lock = true, .is_inner = true};
+}
+
+session::Campaign service_under_run() {
+    return {.election = *ElectionName::parse("service"), .is_service = true, .kills = true};
+}
+
+session::Alive holder_that_may_hang() { return {.stuck_after = std::chrono::seconds{20}}; }
+
 // What a process says from its first word to its last. The length of `alive` is odd, which lets time pass.
-std::vector<session::FromProcess> words_of_a_process() {
-    const session::Campaign campaign{.election = *ElectionName::parse("work"), .metadata = announcement().metadata};
+std::vector<session::FromProcess> words_of_a_process(const session::Campaign& campaign, const session::Alive& at_work) {
     const session::Alive alive;
     return {campaign,
             alive,
@@ -77,6 +86,7 @@ std::vector<session::FromProcess> words_of_a_process() {
             alive,
             alive,
             alive,
+            at_work,
             session::Holds{.pid = 4711},
             session::Answer{.nonce = 5},
             session::Revoked{.token = {1001}},
@@ -132,6 +142,9 @@ Seeds local_seeds() {
             {"json_of_every_kind", behind(2, {every_kind.begin(), every_kind.end()})},
             {"campaign", behind(3, input_of(session::encode(session::Campaign{
                                        .metadata = announcement().metadata, .priority = Priority{5}, .forks = true})))},
+            {"inner_lock", behind(3, input_of(session::encode(inner_lock())))},
+            {"kills", behind(3, input_of(session::encode(service_under_run())))},
+            {"stuck_after", behind(3, input_of(session::encode(holder_that_may_hang())))},
             {"holds", behind(3, input_of(session::encode(session::Holds{.pid = 4711})))},
             {"waits", behind(3, input_of(session::encode(session::Holds{.pid = 4711, .kill = false})))},
             {"answer", behind(3, input_of(session::encode(session::Answer{.nonce = 5})))},
@@ -167,9 +180,14 @@ Seeds control_seeds() {
         seeds[request.type + "_" + std::to_string(request.id)] = one;
     }
     seeds["all"] = all;
-    Input life{0};
-    for (const session::FromProcess& words : words_of_a_process()) append_frame(life, session::encode(words));
-    seeds["session"] = life;
+    const auto life = [](const session::Campaign& campaign, const session::Alive& at_work) {
+        Input input{0};
+        for (const auto& words : words_of_a_process(campaign, at_work)) append_frame(input, session::encode(words));
+        return input;
+    };
+    seeds["session"] = life({.election = *ElectionName::parse("work"), .metadata = announcement().metadata}, {});
+    seeds["inner_lock"] = life(inner_lock(), holder_that_may_hang());
+    seeds["kills"] = life(service_under_run(), {});
     return seeds;
 }
 
