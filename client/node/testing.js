@@ -221,6 +221,7 @@ class FakeNode {
   welcome(stream, query) {
     const isLock = query.lock === '1';
     stream.secret = `fake-${++this.sessions}`;
+    stream.isJob = 'once_per' in query;
     if (isLock) stream.lock = stream.path.slice('/lead/'.length);
     stream.write(lineOf({
       event: 'joined', secret: stream.secret, unused: true, reports: true, slot: query.time && Number(query.time),
@@ -246,7 +247,7 @@ class FakeNode {
       .filter(({ holder }) => holder.lock === undefined || this.candidates.has(holder)); // A lock ends with its stream.
     for (const grant of held) {
       if (target.endsWith('/started')) {
-        grant.hasStarted = true;
+        grant.hasStarted = grant.holder.isJob;
         continue;
       }
       Object.assign(grant, { hasStopped: true, failure });

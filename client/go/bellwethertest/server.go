@@ -32,6 +32,7 @@ type stream struct {
 	path     string
 	secret   string
 	shards   int
+	isJob    bool
 	metadata map[string]any
 	ended    chan struct{}
 
@@ -165,6 +166,7 @@ func (n *Node) join(s *stream, query url.Values) {
 	n.sessions++
 	s.secret, s.isLock = fmt.Sprint("fake-", n.sessions), query.Get("lock") == "1"
 	s.shards, _ = strconv.Atoi(query.Get("shards"))
+	s.isJob = query.Has("once_per")
 	slot, _ := strconv.ParseInt(query.Get("time"), 10, 64)
 	n.candidates = append(n.candidates, s)
 	s.say(fields{"event": "joined", "secret": s.secret, "slot": slot, "shards": s.shards, "lock": s.isLock,
@@ -203,7 +205,7 @@ func (n *Node) hear(s *stream, query url.Values) {
 		}
 		isKnown = true
 		if strings.HasSuffix(s.path, "/started") {
-			g.hasStarted = true
+			g.hasStarted = g.holder.isJob
 			continue
 		}
 		if g.hasStopped = true; status != "" && status != cleanStop {

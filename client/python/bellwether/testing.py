@@ -218,7 +218,8 @@ class FakeNode:
         return refusal is not None
 
     def _lead(self, request: _Request, query: Mapping[str, str], metadata: Mapping[str, Any]) -> None:
-        more = {"slot": int(query.get("time", time.time()))} if "once_per" in query else {}
+        request.is_job = "once_per" in query
+        more = {"slot": int(query.get("time", time.time()))} if request.is_job else {}
         if "shards" in query:
             request.shards = more["shards"] = int(query["shards"])
         with self._changed:
@@ -258,7 +259,8 @@ class FakeNode:
             self._changed.notify_all()
 
     def _start(self, request: _Request, query: Mapping[str, str]) -> None:
-        self._started.add(int(query["token"]))
+        if self._holder and self._holder.is_job and self._holder.secret == query.get("secret"):
+            self._started.add(int(query["token"]))
         request.reply(_line(started=int(query["token"])))
 
     def _note(self, request: _Request) -> None:
@@ -335,6 +337,7 @@ class _Server(socketserver.ThreadingTCPServer):
 class _Request(BaseHTTPRequestHandler):
     server: _Server
     shards = 0
+    is_job = False
     secret = ""
     lock: Call | None = None
     metadata: Mapping[str, Any] = {}

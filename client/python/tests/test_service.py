@@ -259,5 +259,22 @@ class MistakesTest(unittest.TestCase):
             asyncio.run(bellwether.lead_shards_async("orders", 2, asyncio.sleep, stop=True))
 
 
+class FakeNodeTest(unittest.TestCase):
+    def test_a_service_has_started_no_job_and_its_clean_stop_has_no_status(self) -> None:
+        stop = threading.Event()
+
+        def work(lead: bellwether.Lead) -> None:
+            lead.may_act()
+            eventually(lambda: start.called)
+            stop.set()
+
+        with concurrent.futures.ThreadPoolExecutor() as pool, FakeNode() as node:
+            with mock.patch.object(node, "_start", wraps=node._start) as start:
+                token = pool.submit(node.grant)
+                bellwether.lead_service("jobs", work, stop=stop, stuck_after=3600, run_dir=node.run_dir)
+            node.await_stopped(token.result())
+            self.assertEqual((node.has_started(token.result()), node.status(token.result())), (False, None))
+
+
 if __name__ == "__main__":
     unittest.main()

@@ -23,7 +23,7 @@ class Node(testing.FakeNode):
     lease = staticmethod(testing._lease)
 
     def __init__(self):
-        self.sessions, self.stops, self.notes = [], [], []
+        self.sessions, self.starts, self.stops, self.notes = [], [], [], []
         self.heads = []  # For each session, its name and its headers.
         self.ends = {}  # For each token, the failure or else the status of `ended`.
         super().__init__()
@@ -38,6 +38,10 @@ class Node(testing.FakeNode):
         self.heads.append((request.name, request.headers))
         self.sessions.append(query)
         super()._lead(request, query, metadata)
+
+    def _start(self, request, query):
+        self.starts.append(query)
+        super()._start(request, query)
 
     def _note(self, request):
         path, _, text = request.path.partition("?")

@@ -30,7 +30,7 @@ class Reports:
         node, _ = self.offering("lead", "jobs", STUCK_AFTER="1")
         token = node.grant(600)
         until(lambda: node.ends == {token: "stuck"}, "it reports the end")
-        self.assertEqual((node.sessions[0]["reports_start"], node.has_started(token), node.stops), ("1", False, []))
+        self.assertEqual((node.sessions[0]["reports_start"], node.starts, node.stops), ("1", [], []))
 
     def test_a_call_that_gives_up_says_that_it_has_begun_nothing(self):
         for words, variables, status in ((("lead", "jobs"), {"TIMEOUT": "1"}, {}), (("once", 60), {"TIMEOUT": "1"}, {}),

@@ -405,7 +405,7 @@ public final class FakeNode implements AutoCloseable {
         report.begin(isKnown ? 200 : 404);
         report.say(isKnown ? Map.of() : Map.of("error", "no process leads here with this token", "code", "no_session"));
         for (Grant grant : held) {
-            if (report.path.endsWith("/started")) grant.hasStarted = true;
+            if (report.path.endsWith("/started")) grant.hasStarted = grant.holder.query.containsKey("once_per");
             if (!report.path.endsWith("/stopped")) continue;
             grant.stop = report.query;
             announceShard(grant.shard, null, Map.of());
