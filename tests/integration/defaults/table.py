@@ -63,6 +63,8 @@ LIMITS = [
              "The default of 8 s ends without that warning, and leaves the work 10 s more.", language=INTERRUPTS),
     Sentence(r"Java_(service|flush)_sigterm_.*", "cut", "client/java/README.md",
              "8 s, but 0.5 s at SIGTERM or `close()`", language=INTERRUPTS),
-    Sentence(r".*_job_stop_.*", "jobs", "docs/maintenance.md",
-             "A job that returns after the signal is recorded as interrupted"),
+    Sentence(r"Java_job_stop_.*", "jobs", "docs/maintenance.md",
+             "A job that returns after the signal is recorded as interrupted",
+             language="Only in Java does `mayAct()` stay true during the grace of a job, which so gets to its end"),
+    Sentence(r"Java_lock_stop_.*", "cut", "docs/locks.md", "A lock has no grace by default", language=INTERRUPTS),
 ]
