@@ -19,7 +19,7 @@ bool migrate_under_lock(const std::filesystem::path& run_dir);
 namespace {
 
 const std::string host = std::getenv("HOST");
-std::thread worker;
+std::jthread worker;
 
 void note(const char* event) {
     std::cout << std::chrono::system_clock::now().time_since_epoch() / 1ms << ' ' << host << ' ' << event << std::endl;
@@ -56,14 +56,12 @@ bool run_job(const std::filesystem::path& run_dir) {
 }  // namespace
 
 void start_work(client::Guard guard) {
-    worker = std::thread{[guard] {
-        while (guard.may_act()) step();
+    worker = std::jthread{[guard](const std::stop_token& stop) {
+        while (guard.may_act() && !stop.stop_requested()) step();
     }};
 }
 
-void stop_work() {
-    if (worker.joinable()) worker.join();
-}
+void stop_work() { worker = {}; }  // It asks the thread to stop, because SIGTERM leaves the guard true.
 
 void migrate(client::Guard guard) {
     while (guard.may_act()) {
