@@ -38,8 +38,8 @@ class _Nested(harness.TestCase):
 
     def test_a_stop_grants_them_too(self):
         outer = self.hold_outer_lock(*lock("ledger"), *lock("journal"), "true")
-        self.go()
         self.host.signal(signal.SIGTERM)
+        self.go()
         self.host.until_exit(0)
         self.assertEqual(outer.wait(), 0, outer.output())
 

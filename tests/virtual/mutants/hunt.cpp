@@ -48,6 +48,11 @@ std::optional<sim::Options> hunting_ground(std::string_view name) {
     options.has_shards = takes("shards-");
     options.has_calls = takes("calls-") || is_of_gate;
     options.has_pauses = takes("pauses-");
+    options.has_locks = takes("locks-");
+    if (options.has_locks) {  // Their progress is judged after the faults, and busy locks make each second costly.
+        options.duration = std::chrono::seconds{1};
+        options.nodes = 3;
+    }
     if (const auto mix = sim::mix_named(rest)) {
         options.mix = *mix;
         return options;
@@ -68,8 +73,9 @@ std::vector<std::string_view> all_hunting_grounds() {
     for (const sim::NamedMix& mix : sim::all_mixes()) {
         names.push_back(mix.name);
     }
-    names.insert(names.end(), {"calls", "shards-restarts", "shards-links", "shards-members", "workers-links",
-                               "workers-members", "workers-shards-links", "workers-calls-wiped", "pauses-sessions"});
+    names.insert(names.end(),
+                 {"calls", "shards-restarts", "shards-links", "shards-members", "workers-links", "workers-members",
+                  "workers-shards-links", "workers-calls-wiped", "pauses-sessions", "workers-locks-handover"});
     return names;
 }
 

@@ -18,6 +18,25 @@ TEST_P(TurnsAtALock, GoToEachHostAlsoWithSeveralBusyLocks) {
     expect_a_quarter_each(hosts);
 }
 
+TEST_F(BusyLocks, TheVotersGoAfterARoundOfTheWorkers) {
+    const std::vector<Id> hosts{1, 2, workers[0], workers[1], workers[2]};
+    add_takers(hosts, 2, "db");
+    take_turns(3s);
+    int all = 0;
+    for (const Id host : hosts) all += turns["db"][host];
+    for (const Id host : hosts) EXPECT_GE(7 * turns["db"][host], all) << host;
+}
+
+TEST_F(BusyLocks, AVoterThatDiesWithAWaitingCallDoesNotKeepALockFromAWorker) {
+    add_takers({workers[0]}, 2, "db");
+    take_turns(200ms);
+    call(3, "db");
+    mesh.kill(3);
+    take_turns(3s);
+    EXPECT_LT(longest_wait, 3 * Params{}.lease);
+    EXPECT_GT(turns["db"][workers[0]], 300);
+}
+
 TEST_F(BusyLocks, AHostThatIsAloneKeepsItsLockWithoutAnElection) {
     add_takers({2}, 2, "db");
     take_turns(500ms);

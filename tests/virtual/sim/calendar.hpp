@@ -32,6 +32,7 @@ struct Entry {
         quiet,         // From now on something is expected.
         look,          // Whether it has come to pass.
         order,         // The operator asks whether the work of the pause `number` has stopped.
+        taker,         // `number` of an errand of a thread that takes locks.
     };
     protocol::TrueTime when{};
     std::uint64_t order{};

@@ -29,6 +29,7 @@ void add(Totals& totals, const Options& options, const Outcome& outcome) {
     totals.services_judged += outcome.has_judged_service ? 1U : 0U;
     totals.pauses_judged += outcome.pauses_judged;
     totals.resumes_judged += outcome.has_judged_resume ? 1U : 0U;
+    totals.locks_judged += outcome.has_judged_locks ? 1U : 0U;
     totals.rolled += outcome.rolled;
     totals.short_heartbeats += outcome.short_heartbeats;
     totals.lists_asked_for += outcome.lists_asked_for;

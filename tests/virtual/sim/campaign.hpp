@@ -39,6 +39,7 @@ struct Totals {
     std::uint64_t services_judged = 0;  // Runs.
     std::uint64_t pauses_judged = 0;
     std::uint64_t resumes_judged = 0;  // Runs.
+    std::uint64_t locks_judged = 0;  // Runs.
     std::uint64_t rolled = 0;  // Restarts in turn.
     std::uint64_t short_heartbeats = 0;
     std::uint64_t lists_asked_for = 0;  // By a node that could not read a short heartbeat.

@@ -130,7 +130,7 @@ void add_options(CLI::App& app, Call& call, Words& words) {
     app.add_flag("--workers", call.options.has_workers,
                  "Workers come and go. They run a service, and take part in --calls and --shards");
     app.add_flag("--pauses", call.options.has_pauses, "An operator pauses and resumes services, shards and the job");
-    app.add_flag("--locks", call.options.has_locks, "Scripts take new locks, and the same ones again");
+    app.add_flag("--locks", call.options.has_locks, "Scripts and threads take locks, which must make progress");
     auto* no_rest =
         app.add_flag("--no-rest", call.options.lets_none_rest, "No election sleeps; the run must have the same hash");
     app.add_flag("--status", call.options.hashes_status, "The hash takes the status after each step, too")
@@ -242,6 +242,7 @@ std::string summary(const Totals& totals) {
         if_any(totals.services_judged, " runs with their service judged") + if_any(totals.rolled, " restarts in turn") +
         if_any(totals.pauses_judged, " pauses judged") +
         if_any(totals.resumes_judged, " runs judged after their last pause") +
+        if_any(totals.locks_judged, " runs with their locks judged") +
         if_any(totals.short_heartbeats, " short heartbeats");
     const auto& waits = totals.waits;
     return std::to_string(totals.seeds) + " seeds, " + shown(totals.simulated_s, 0) + " s simulated in " +

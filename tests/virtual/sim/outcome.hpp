@@ -37,6 +37,7 @@ struct Outcome {
     bool has_judged_service = false;  // A worker reached a majority when the faults had stopped.
     std::uint64_t pauses_judged = 0;  // S16: they have succeeded, and no resume was under way.
     bool has_judged_resume = false;  // L15: the last pause has ended before the plan did.
+    bool has_judged_locks = false;  // L19 and L20.
     std::uint64_t rolled = 0;  // Restarts in turn.
     std::uint64_t short_heartbeats = 0;
     std::uint64_t lists_asked_for = 0;  // By a node that could not read a short heartbeat.

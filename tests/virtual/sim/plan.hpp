@@ -167,6 +167,7 @@ struct Plan {
     bool expects_at_once = false;  // The mesh has settled by then: nothing may change from the first moment on.
     bool clocks_in_bounds = true;
     bool has_random_advice = false;  // In the answers to workers. Then only safety is judged.
+    bool has_lock_takers = false;  // And a last phase, in which their progress is judged: world_locks.cpp.
     bool service_has_priorities = false;  // Else a worker that leads it has no better.
     std::optional<TrueTime> keeps_lease_from{};  // A worker leads the service from then to the end.
     std::optional<TrueTime> shards_rest_from{};  // The shares of workers are even from then, and no shard moves.

@@ -39,12 +39,14 @@ void add_locks(Plan& plan) {
     if (std::ranges::count(plan.faults, FaultKind::revert, &Fault::kind) > 0) return;
     Random dice = Random::stream(plan.options.seed, stream_of_locks);
     const Duration span = std::min(plan.expectation.since, plan.end).time_since_epoch();
+    // What a story expects, it expects of its own processes alone.
+    plan.has_lock_takers = !plan.options.story && plan.options.mix != Mix::stories;
     // So locks also share an election with other work, which must have a leader in the end.
     for (ProcessPlan& process : plan.processes) {
         process.is_lock = process.lives && process.starts_after + *process.lives < span && !dice.once_in(4);
     }
     for (std::uint64_t script = 0; script < scripts_with_locks; ++script) {
-        const auto lock = ElectionName::parse(prefix_of_locks + std::to_string(dice.below(script + 1))).value();
+        const auto lock = drawn_lock(std::to_string(dice.below(script + 1)));
         // Half of the scripts begin with a fault, when the last heartbeats are most likely to be out of date.
         const bool meets_fault = !plan.faults.empty() && dice.once_in(2);
         const Duration at =
@@ -53,6 +55,13 @@ void add_locks(Plan& plan) {
             add_script(plan, dice, lock, at + dice.between(Duration{}, 5ms));
         }
     }
+}
+
+ElectionName drawn_lock(const std::string& suffix) { return ElectionName::parse(prefix_of_locks + suffix).value(); }
+
+bool is_planned_step(Reason reason) {
+    return reason == Reason::drain || reason == Reason::stepdown || reason == Reason::transfer ||
+           reason == Reason::preempted;
 }
 
 bool is_drawn_lock(const ElectionName& election) { return election.view().starts_with(prefix_of_locks); }

@@ -4,6 +4,7 @@
 #include <string>
 #include <utility>
 
+#include "tests/virtual/sim/plan_locks.hpp"
 #include "tests/virtual/sim/plan_workers.hpp"
 
 namespace bellwether::sim {
@@ -280,9 +281,7 @@ void Processes::note_lease(Process& process, const session::Granted& told, bool 
 }
 
 void Processes::note_revoke(Process& process, const session::Revoke& revoke) {
-    const bool is_planned = revoke.reason == Reason::drain || revoke.reason == Reason::stepdown ||
-                            revoke.reason == Reason::transfer || revoke.reason == Reason::preempted;
-    if (process.plan.is_lock && is_planned)
+    if (process.plan.is_lock && is_planned_step(revoke.reason))
         world_.violate("19.17", words(process.session) + " loses its lock by a planned step");
     if (!is_patient_ || revoke.token != process.token) return;
     process.kill_allowed_from = std::min(process.kill_allowed_from.value_or(TrueTime{}), world_.now + 3s);
@@ -391,6 +390,13 @@ void Processes::end_endless_steps() {
                                       .generation = process.generation,
                                       .kind = Kind::stop,
                                       .token = token});
+    }
+}
+
+void Processes::retire_all() {
+    for (Process& process : processes_) {
+        process.is_retired = true;
+        if (!process.is_over && process.is_alive && !process.has_left) resign(process);
     }
 }
 

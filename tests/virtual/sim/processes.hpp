@@ -49,6 +49,7 @@ public:
     // Nothing happens to them any more by itself, and all stand.
     void calm();
     void end_endless_steps();  // A pause waits for them.
+    void retire_all();  // They resign, and do not come back.
 
     [[nodiscard]] std::uint64_t sessions() const { return last_session_; }
 

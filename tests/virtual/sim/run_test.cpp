@@ -92,6 +92,13 @@ TEST(SimulatedLocks, AreGranted) {
     EXPECT_GT(campaign({.has_locks = true}, 1, 3, 1).leaderships, campaign({}, 1, 3, 1).leaderships + 15);
 }
 
+TEST(SimulatedLocks, MakeProgressOnVotersAndWorkers) {
+    const Options options{.mix = Mix::handover, .duration = 8s, .has_workers = true, .has_locks = true};
+    const Totals totals = campaign(options, 1, seeds_a_piece / 4, 1);
+    EXPECT_TRUE(totals.failures.empty()) << told(totals);
+    EXPECT_GE(2 * totals.locks_judged, totals.seeds);
+}
+
 class PartialPartition : public ::testing::TestWithParam<NamedScenario> {};
 
 TEST_P(PartialPartition, HasALeaderWithin4DAndNoChangeAfterwards) {

@@ -17,11 +17,13 @@
 #include "tests/virtual/checker/progress.hpp"
 #include "tests/virtual/checker/sets.hpp"
 #include "tests/virtual/checker/shares.hpp"
+#include "tests/virtual/checker/turns.hpp"
 #include "tests/virtual/sim/calendar.hpp"
 #include "tests/virtual/sim/callers.hpp"
 #include "tests/virtual/sim/daemon.hpp"
 #include "tests/virtual/sim/digest.hpp"
 #include "tests/virtual/sim/frames.hpp"
+#include "tests/virtual/sim/lock_takers.hpp"
 #include "tests/virtual/sim/network.hpp"
 #include "tests/virtual/sim/operator.hpp"
 #include "tests/virtual/sim/outcome.hpp"
@@ -47,6 +49,7 @@ private:
     [[nodiscard]] Processes::World for_processes();
     void switch_on_later(Daemon& daemon, Duration after);
     void limit_messages();
+    void go_on_while(const std::function<bool(TrueTime next)>& is_wanted);
     void handle(const Entry& entry);
     void arrive(const Entry& entry);
     void hear(Daemon& daemon, NodeId from, FrameId frame, bool is_heartbeat);
@@ -126,6 +129,15 @@ private:
     // world_pauses.cpp: the end of the operator's pauses.
     void look_at_operator();
 
+    // world_locks.cpp: the last phase, in which only locks go on.
+    [[nodiscard]] bool begins_last_phase();
+    [[nodiscard]] bool is_in_last_phase() const;
+    void look_at_locks();
+    [[nodiscard]] std::vector<NodeId> able_voters();
+    [[nodiscard]] bool expect_turns();  // False if this mesh does not owe any.
+    void take_lasting_step();
+    [[nodiscard]] bool has_lasting_step_ended();
+
     // world_shards.cpp: the set of shards.
     void touch_line(const Fault& fault, bool begins);
     void look_at_shards();
@@ -200,6 +212,19 @@ private:
         std::string name;
     };
     enum class Sharing : std::uint8_t { not_asked, comes_to_rest, fails, joins, leaves, over };
+    struct LastPhase {
+        enum class Stage : std::uint8_t { ahead, settles, takes_turns, waits_for_step, takes_last_turns, over };
+        enum class Step : std::uint8_t { none, drain, stop, restart, removal };
+        Stage stage{};
+        TrueTime since{};  // Of the stage.
+        std::vector<NodeId> hosts{};  // They have threads, and may hold locks.
+        Step step{};
+        NodeId host{};  // Of the step.
+        std::string words{};  // Likewise.
+        std::uint64_t first_command = UINT64_MAX;  // Likewise.
+        TrueTime next_drain_at{};
+        bool is_drained{};
+    };
 
     const Plan& plan_;
     Teller teller_;
@@ -223,6 +248,9 @@ private:
     Callers callers_;
     protocol::PausedWork paused_work_;
     Operator operator_;
+    protocol::Turns turns_;
+    LockTakers takers_;
+    LastPhase last_phase_;
 
     protocol::Event heartbeat_event_{protocol::Received{}};
     protocol::Event letter_event_{protocol::Received{}};

@@ -1,5 +1,6 @@
 // What is done to the mesh, and when it is over.
 #include <algorithm>
+#include <array>
 #include <utility>
 
 #include "tests/virtual/sim/plan_workers.hpp"
@@ -298,6 +299,9 @@ void World::command(const Fault& fault) {
         case FaultKind::undrain: command.kind = CommandKind::undrain; break;
         default: command.kind = CommandKind::shutdown; break;
     }
+    // Beside locks, a stop also waits for them, so that faults strike those waits.
+    constexpr std::array stops{StopKind::at_once, StopKind::signal, StopKind::restart};
+    if (plan_.has_lock_takers) command.stop = stops.at(fault.index % stops.size());
     take_in(daemon(fault.a), command);
 }
 

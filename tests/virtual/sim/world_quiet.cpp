@@ -103,6 +103,7 @@ void World::expect() {
 }
 
 void World::look() {
+    if (is_in_last_phase()) return look_at_locks();
     if (is_quiet_) look_at_operator();
     progress_.look(now_);
     service_.look(now_);
