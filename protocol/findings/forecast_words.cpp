@@ -85,6 +85,7 @@ bool may_lose_a_voter(const Status& status, const MeshForecast& forecast) {
 Remark verdict_of(const Status& status, const MeshForecast& forecast, const std::string& name) {
     const std::string mesh = name.empty() ? "the mesh" : name;
     const std::string in_mesh = name.empty() ? "" : name + ": ";
+    if (status.is_waking()) return {in_mesh + "it is not known yet what a failure would do", Tone::risk};
     if (!forecast.without_leader.empty())
         return {in_mesh + "no node leads " + label_without_leader(status) + " now", Tone::bad};
     if (!do_elections_survive(forecast)) return {mesh + " may not survive the next failure", Tone::bad};
@@ -108,6 +109,8 @@ Remark consequence_of(const Status& status, const HostDeath& death) {
 
 // It might say "no change" of the very host that keeps the majority of an unheard leader together.
 std::string why_no_consequences(const Status& status) {
+    if (status.is_waking())
+        return status.name + " cannot tell what a failure would do until it hears the voters again.";
     for (const ElectionStatus& election : status.elections) {
         if (election.unheard_leader == nobody) continue;
         return status.name + " cannot tell what a failure would do, because it does not hear " +

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocol/base/wording.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/status/workers.hpp"
 
 namespace bellwether::protocol {
@@ -49,6 +50,7 @@ Remark state_of(const PeerStatus& node, const Status& status, const std::vector<
     if (node.other_mesh) return {"other mesh", Tone::bad};
     if (node.rival_list) return {"rival", Tone::bad};
     if (node.is_too_old()) return {"too old", Tone::bad};
+    if (std::ranges::count(status.waking_waits_for, node.id) > 0) return {not_known_yet};
     if (!is_present(node, status))
         return {node.incarnation == Incarnation{} ? "never heard" : node.leaving ? "left" : "silent", Tone::bad};
     if (node.leaving) return {"leaves", Tone::risk};
@@ -60,6 +62,7 @@ Remark state_of(const PeerStatus& node, const Status& status, const std::vector<
 }
 
 Remark hearing_of(const PeerStatus& node, const Status& status) {
+    if (status.is_waking()) return {not_known_yet};
     std::vector<PeerStatus> others = status.peers;
     others.push_back(as_peer(status));
     std::erase_if(others, [&](const PeerStatus& other) { return !other.voter || other.id == node.id; });
@@ -86,7 +89,7 @@ std::string work_led_by(NodeId node, const Status& status) {
 }
 
 std::string worker_line(const Status& status) {
-    if (!involves_workers(status)) return "";
+    if (!involves_workers(status) || status.is_waking()) return "";
     std::vector<std::string> parts = leading_workers(status);
     for (const auto& [voter, names] : missed_voters(status)) {
         parts.push_back(joined(names) + (names.size() == 1 ? " misses " : " miss ") + status.name_of(voter));

@@ -8,6 +8,8 @@
 
 namespace bellwether::protocol {
 
+inline constexpr const char* not_known_yet = "not known yet";  // In the tables of a node that wakes from a freeze.
+
 // Names such as "default" and "jobs" would read as words of the sentence. "4 shards of orders" explains itself.
 [[nodiscard]] std::string quoted_work(const std::string& label);
 [[nodiscard]] std::string quoted_work(const Status& status, const std::vector<ElectionName>& names);

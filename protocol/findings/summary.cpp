@@ -158,7 +158,7 @@ std::string numbers_of(const Status& status, const MeshForecast* forecast) {
 }
 
 Remark state_by(const Summary& summary, bool is_of_worker) {
-    if (summary.is_in_doubt()) return {"has a silent host", Tone::risk};
+    if (summary.is_in_doubt()) return {summary.is_waking ? "cannot be judged yet" : "has a silent host", Tone::risk};
     const Tone tone = summary.severity == Severity::info ? Tone::good : tone_of(summary.severity);
     if (summary.findings.empty()) return {"is well", tone};
     const Finding& worst = summary.findings.front();
@@ -179,7 +179,7 @@ std::string Summary::facts() const {
 }
 
 bool Summary::is_in_doubt() const {
-    return severity == Severity::info && std::ranges::count(findings, "host_silent", &Finding::code) > 0;
+    return severity == Severity::info && (is_waking || std::ranges::count(findings, "host_silent", &Finding::code) > 0);
 }
 
 Summary summary_of(const Status& best, const std::vector<const Status*>& others, const MeshForecast* forecast) {
@@ -187,7 +187,13 @@ Summary summary_of(const Status& best, const std::vector<const Status*>& others,
     summary.findings = findings(best, others);
     summary.numbers = numbers_of(best, forecast);
     if (!summary.findings.empty()) summary.severity = summary.findings.front().severity;
+    summary.is_waking = best.is_waking();
     summary.state = state_by(summary, best.is_worker);
+    if (summary.is_waking) {
+        summary.work = best.name + " has just woken from a freeze";
+        summary.hosts = "no news has come from " + joined(best.names_of(best.waking_waits_for)) + " yet";
+        return summary;
+    }
     if (!best.is_worker || best.voters > 0) summary.work = leadership(best, summary.severity == Severity::info);
     summary.hosts = best.is_worker ? facts_of_worker(best) : facts_of_voters(best, forecast);
     summary.not_voting = voters_without_vote(best);

@@ -19,9 +19,10 @@ struct Summary {
     std::string numbers;  // "voters_up=3 voters=3 survivable_failures=1", as monitoring plugins append them.
     std::vector<std::string> idle{};  // The elections that have no process, and need none.
     std::vector<std::string> not_voting{};  // The voters that are up, and cannot vote yet.
+    bool is_waking{};  // As in the status.
 
     [[nodiscard]] std::string facts() const;  // `work` and `hosts`.
-    // A silent host is no fault while its lease runs, but the mesh is not known to be well.
+    // A silent host is no fault while its lease runs, but the mesh is not known to be well. Nor is it after a freeze.
     [[nodiscard]] bool is_in_doubt() const;
 };
 

@@ -54,6 +54,12 @@ void write_workers(MapWriter& map, const Status& status, Deaths deaths) {
     });
 }
 
+// Only its holder says that an election is a lock. Other work that nobody wants any more looks the same.
+bool may_be_free_lock(const Status& status, const ElectionStatus& election) {
+    return is_unwanted(status, election) && election.service == Service::no && !election.is_paused &&
+           !status.is_waking();
+}
+
 void write_elections(MapWriter& map, const Status& status) {
     std::vector<const ElectionStatus*> elections;
     for (const ElectionStatus& election : status.elections) {
@@ -65,7 +71,8 @@ void write_elections(MapWriter& map, const Status& status) {
         entry.field("reason", how_it_is_led(status, *election));
         entry.field("idle", is_unwanted(status, *election));
         entry.field("brief", election->is_lock || election->may_await_grant() || status.is_scheduled(*election));
-        entry.field("called", is_called(status, *election));
+        entry.field("called", is_called(status, *election) || may_be_free_lock(status, *election));
+        entry.field("missed", is_missed(status, *election));
     });
 }
 
@@ -78,8 +85,13 @@ void write_sets(MapWriter& map, const Status& status) {
         const auto is_wanted = [&](const ElectionStatus& election) {
             return is_meant_by(status, set->name, election) && !is_unwanted(status, election);
         };
+        const auto is_missed_shard = [&](const ElectionStatus& election) {
+            return is_meant_by(status, set->name, election) && is_missed(status, election);
+        };
+        const Remark owners = owners_of(status, *set);
         entry.field("name", set->name);
-        write_remark(entry, "owners", owners_of(status, *set));
+        write_remark(entry, "owners", owners);
+        entry.field("missed", owners.tone == Tone::bad || std::ranges::any_of(status.elections, is_missed_shard));
         entry.field("idle", std::ranges::none_of(status.elections, is_wanted));
     });
 }

@@ -4,6 +4,8 @@
 #include <map>
 
 #include "protocol/base/wording.hpp"
+#include "protocol/findings/looks.hpp"
+#include "protocol/findings/phrases.hpp"
 #include "protocol/status/sets.hpp"
 
 namespace bellwether::protocol {
@@ -12,14 +14,27 @@ namespace {
 
 constexpr std::size_t most_workers_by_name = 4;
 
+// A lock without a candidate is free, but a service without one is missed.
+std::string without_candidate(const Status& status, const ElectionStatus& election) {
+    if (!runs_nowhere(status, election)) return "no candidate";
+    return election.service == Service::stopped ? "service stopped" : "service gone";
+}
+
 }  // namespace
 
 bool is_unwanted(const Status& status, const ElectionStatus& election) {
     return status.is_idle(election) && !election.is_retried;
 }
 
+bool is_missed(const Status& status, const ElectionStatus& election) {
+    if (status.is_waking() || election.is_paused) return false;
+    return leader_of(status, election).tone == Tone::bad ||
+           (election.service != Service::no && status.is_idle(election));
+}
+
 Remark leader_of(const Status& status, const ElectionStatus& election) {
     if (election.leader != nobody) return {status.name_of(election.leader)};
+    if (status.is_waking()) return {"?"};
     const bool awaits_retry = election.is_retried && !election.is_paused && election.unheard_leader == nobody;
     return status.lacks_leader(election) || awaits_retry ? Remark{"none", Tone::bad} : Remark{"-"};
 }
@@ -28,11 +43,12 @@ std::string how_it_is_led(const Status& status, const ElectionStatus& election) 
     if (const auto left = election.lost_session_left; left > Duration{}) {
         return "waits up to " + text(left) + " for the last deadline of its process";
     }
+    if (election.leader == nobody && status.is_waking()) return not_known_yet;
     if (election.unheard_leader != nobody)
         return status.name_of(election.unheard_leader) + " may lead, and is not heard here";
     if (election.is_paused) return election.leader == nobody ? "paused" : "stops for a pause";
     if (election.leader == nobody && !status.has_applicant(election))
-        return election.lock_awaits_undrain ? "waits for undrain" : "no candidate";
+        return election.lock_awaits_undrain ? "waits for undrain" : without_candidate(status, election);
     if (const auto heir = status.name_of(election.heir); !heir.empty()) return "hands over to " + heir;
     const auto hold = election.hold_left;
     return text(election.reason) + (hold > Duration{} ? ", held for " + text(hold) : "");
@@ -47,6 +63,7 @@ std::string label_without_leader(const Status& status) {
 }
 
 Remark owners_of(const Status& status, const ShardSet& set) {
+    if (status.is_waking()) return {not_known_yet};
     const bool lacks_owner = !set.taken.empty() || std::ranges::any_of(status.elections, [&](const auto& election) {
         return election.set == set.name.view() && (status.lacks_leader(election) || election.keeps_failing);
     });
@@ -62,7 +79,13 @@ Remark owners_of(const Status& status, const ShardSet& set) {
             owners[election.shard] = "perhaps " + status.name_of(election.unheard_leader);
     }
     const bool has_owner = std::ranges::any_of(owners, [](const std::string& owner) { return !owner.empty(); });
-    if (!has_owner && !lacks_owner) return {paused.size() == set.shards ? "paused" : "no candidate"};
+    if (!has_owner && !lacks_owner) {
+        if (paused.size() == set.shards) return {"paused"};
+        const auto unpaused = std::ranges::find_if(status.elections, [&](const ElectionStatus& election) {
+            return is_meant_by(status, set.name, election) && !election.is_paused;
+        });
+        return {unpaused == status.elections.end() ? "no candidate" : without_candidate(status, *unpaused)};
+    }
     const std::string shares = shares_text(owners, status.names_of(set.hosts), names_of_workers(status), paused);
     return {shares, lacks_owner ? Tone::bad : Tone::plain};
 }

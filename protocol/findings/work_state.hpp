@@ -14,16 +14,19 @@ namespace bellwether::protocol {
 // No process wants to lead it, and none is about to start again.
 [[nodiscard]] bool is_unwanted(const Status& status, const ElectionStatus& election);
 
-// The name of the leader, "none" if it lacks one, or "-" if it needs none.
+// It lacks a leader, or is a service without a process. So the time since its last leader is an outage.
+[[nodiscard]] bool is_missed(const Status& status, const ElectionStatus& election);
+
+// The name of the leader, "none" if it lacks one, "-" if it needs none, or "?" after a freeze.
 [[nodiscard]] Remark leader_of(const Status& status, const ElectionStatus& election);
 
-// "elected", "hands over to bravo", "paused", "no candidate"
+// "elected", "hands over to bravo", "paused", "no candidate", "service stopped"
 [[nodiscard]] std::string how_it_is_led(const Status& status, const ElectionStatus& election);
 
 // "backups and 4 shards of orders"
 [[nodiscard]] std::string label_without_leader(const Status& status);
 
-// The shares, "paused" or "no candidate".
+// The shares, or why no shard has an owner.
 [[nodiscard]] Remark owners_of(const Status& status, const ShardSet& set);
 
 // "a has 4, b has 4, c has 4", or "a has 4, b has 6; no owner for shards 2 and 5". `owners` has a name for each shard,

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "protocol/base/shards.hpp"
@@ -90,7 +91,9 @@ std::vector<const Status*> statuses_of(const std::vector<Account>& accounts) {
 
 const Status* best_status(const std::vector<Account>& accounts) {
     const Status* best = nullptr;
-    const auto insight = [](const Status& status) { return std::pair{!status.is_worker, status.quorum_linked}; };
+    const auto insight = [](const Status& status) {
+        return std::tuple{!status.is_worker, !status.is_waking(), status.quorum_linked};
+    };
     for (const Status* status : statuses_of(accounts)) {
         if (best == nullptr || insight(*best) < insight(*status)) best = status;
     }

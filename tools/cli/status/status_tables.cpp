@@ -107,7 +107,8 @@ std::string election_table(const Status& status, const MeshForecast* forecast, c
             ++hidden;
             continue;
         }
-        rows.push_back({name, leader_of(status, election), next_leader(leader, name, forecast),
+        rows.push_back({name, leader_of(status, election),
+                        next_leader(leader, name, status.is_waking() ? nullptr : forecast),
                         leader.empty() ? "-" : protocol::text(election.token), how_it_is_led(status, election)});
     }
     return (rows.size() > 1 ? table(rows, screen) : "") +
