@@ -63,6 +63,13 @@ std::vector<ChangePlaces> places_of_events(const std::vector<Change>& changes) {
             events.push_back({place});
             continue;
         }
+        // An event is dated by its last change, and must not seem to give a shard an owner after that was lost.
+        if (change.leader.empty()) {
+            std::erase_if(open, [&](const auto& each) {
+                return each.second.elections.contains(change.election) &&
+                       !changes[events[each.second.event][0]].leader.empty();
+            });
+        }
         Open& last = open[kind_of_event(change)];
         const std::uint64_t moment = moment_of_event(change);
         const bool is_near = std::max(moment, last.moment) - std::min(moment, last.moment) <= longest_pause_in_event_ms;

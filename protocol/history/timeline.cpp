@@ -36,6 +36,8 @@ bool leaves_work_undone(const Change& change) {
 void write_event(MapWriter& map, const TimelineEvent& dated) {
     Change change = dated.event.summary;
     change.unix_ms = dated.unix_ms;
+    // A gap that goes on has grown by the time it is drawn, so only the drawing tells its length.
+    if (change.leader.empty()) change.sentence = "no leader is known: " + cause_in_sentence(change.sentence);
     if (change.shards != 0) change.sentence = dated.event.label + ": " + change.sentence;
     write_fields(map, change);
     map.field("sentence_without_gap", sentence_without_gap(change));

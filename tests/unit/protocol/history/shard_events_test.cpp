@@ -54,6 +54,13 @@ TEST(ShardEvents, TellTheStartAndTheReturnOfAHostOnce) {
               "a took over from b and c after 3 ms: the shards are spread over the hosts, and a gets its share");
 }
 
+TEST(ShardEvents, GiveNoShardAnOwnerAfterItsLoss) {
+    EXPECT_EQ(labels_of_events({shard_move("orders-1", "", "a", Cause::first),
+                                shard_move("orders-1", "a", "", Cause::job_failed),
+                                shard_move("orders-0", "", "a", Cause::first)}),
+              "orders-1, orders-1, orders-0");
+}
+
 TEST(ShardEvents, JoinTheWaysInWhichOneFailureEndsShards) {
     EXPECT_EQ(labels_of_events({shard_move("orders-0", "a", "b", Cause::cut_off),
                                 shard_move("orders-3", "a", "b", Cause::lease_late)}),
