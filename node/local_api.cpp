@@ -161,6 +161,8 @@ void LocalApi::ask_for_http(const ReplyCache::Question& question) {
         case Listing::runs: return news_.post(RunsAsked{asking, question.election});
         case Listing::workers: return news_.post(WorkersAsked{asking});
         case Listing::history: return news_.post(HistoryAsked{asking, question.election, question.term});
+        case Listing::timeline:
+            return news_.post(HistoryAsked{.asking = asking, .election = question.election, .wants_timeline = true});
     }
 }
 

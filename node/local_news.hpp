@@ -27,6 +27,7 @@ struct HistoryAsked {
     Asking asking{};
     protocol::ElectionName election{};
     std::optional<protocol::Term> term{};  // As in ControlRequest.
+    bool wants_timeline{};  // Of that election or set, as the web page draws it.
 };
 
 // A client waits for the list of workers.

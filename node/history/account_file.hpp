@@ -65,6 +65,9 @@ public:
     // long after the others, and that account alone takes its whole absence for the time without a leader.
     [[nodiscard]] std::vector<protocol::Account> newest_changes(std::size_t count);
 
+    // Those of the election with this name, and of all whose names go on with a hyphen, as those of its shards do.
+    [[nodiscard]] std::vector<protocol::Account> of_work(const protocol::ElectionName& name);
+
     // Of each node, the accounts of the last two leaderships that ended before this term, and of its last replacement.
     [[nodiscard]] std::vector<protocol::Account> last_before(const protocol::ElectionName& election,
                                                              protocol::Term term);

@@ -94,6 +94,7 @@ private:
     [[nodiscard]] std::vector<protocol::Change> all_changes(protocol::Time now);
     [[nodiscard]] std::vector<protocol::Change> one_change(protocol::Time now, const protocol::ElectionName& election,
                                                            protocol::Term term);
+    [[nodiscard]] protocol::Frame timeline(protocol::Time now, const protocol::ElectionName& work);
     void show(protocol::Time at);
     void show_losses(const std::vector<protocol::Change>& changes);
     void log_waiting();
@@ -124,6 +125,7 @@ private:
     protocol::Time show_from_ = protocol::long_ago;
     protocol::Time ask_at_ = protocol::never;
     protocol::Time give_up_at_ = protocol::never;
+    protocol::Time asked_until_ = protocol::long_ago;  // The last questions were answered or given up then.
     protocol::Time gather_at_ = protocol::never;  // The events of shards.
     protocol::Time tidy_at_ = protocol::never;
 };

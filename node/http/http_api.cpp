@@ -135,7 +135,7 @@ HttpServer::Answer HttpApi::answer(const HttpRequest& request) {
     if (word == "events") return follow(*election);
     if (word == "runs") return listings_.tell({Listing::runs, *election}, clock_now());
     if (word == "history") return tell_history(request, *election, !path.empty());
-    if (word == "timeline") return listings_.tell({Listing::history}, clock_now(), election);
+    if (word == "timeline") return listings_.tell({Listing::timeline, *election}, clock_now());
     return tell_leader(*election, word == "leader");
 }
 

@@ -37,9 +37,6 @@ inline constexpr std::string_view accepted_line = "{}\n";
 [[nodiscard]] std::string mesh_line(const protocol::Status& status, const RecentChanges& recent,
                                     const std::vector<LeaderMetadata::Shared>& metadata);
 
-// The part of an answer to `history` that concerns one election or set, as the web page draws it.
-[[nodiscard]] std::string timeline_line(const protocol::Frame& history, const protocol::ElectionName& work);
-
 // The line of a stream for what the node tells a session; nothing if the process need not know it. Each time stands
 // there twice: for CLOCK_BOOTTIME and for CLOCK_MONOTONIC, which is the only one that some languages can read.
 [[nodiscard]] std::optional<std::string> line_of(const protocol::session::FromNode& message, std::string_view secret,

@@ -11,20 +11,20 @@ namespace bellwether::node {
 namespace {
 
 constexpr protocol::Duration replies_are_kept_for = std::chrono::seconds{1};
-constexpr std::size_t most_jobs_a_second = 16;
+constexpr std::size_t most_names_a_second = 16;
 constexpr std::size_t most_histories_a_second = 8;  // For each, the node asks its peers.
+constexpr const char* loop_or_disk = "its main loop or its disk";
 
 HttpReply too_many_questions() {
     return error(503, "limit", "this node gets too many different questions: ask again in a second");
 }
 
-HttpReply as_http_reply(const protocol::Frame& frame, const std::optional<protocol::ElectionName>& work) {
+HttpReply as_http_reply(const protocol::Frame& frame) {
     if (const auto refusal = protocol::decode_reply(frame)) {
         if (refusal->reason == "internal") return error(500, refusal->reason, refusal->text);
         return error(refusal->reason == "limit" ? 503 : 404, refusal->reason, refusal->text);
     }
-    return {.shared = std::make_shared<const std::string>(work ? timeline_line(frame, *work)
-                                                               : protocol::to_json(frame).value_or("{}") + "\n")};
+    return {.shared = std::make_shared<const std::string>(protocol::to_json(frame).value_or("{}") + "\n")};
 }
 
 }  // namespace
@@ -33,17 +33,17 @@ struct ReplyCache::Kept {
     protocol::Time at{};
     protocol::Frame frame;
     std::mutex mutex;  // Held while a reply is made of the frame.
-    std::map<std::optional<protocol::ElectionName>, HttpReply> replies;  // The whole, and timelines.
+    std::optional<HttpReply> reply;
 };
 
 ReplyCache::ReplyCache(Ask ask, protocol::Duration patience)
     : ask_{std::move(ask)},
-      lanes_{{Listing::runs, {LoopQuestion{patience}, most_jobs_a_second}},
+      lanes_{{Listing::runs, {LoopQuestion{patience}, most_names_a_second}},
              {Listing::workers, {LoopQuestion{patience}, 1}},
-             {Listing::history, {LoopQuestion{2 * patience, "its main loop or its disk"}, most_histories_a_second}}} {}
+             {Listing::history, {LoopQuestion{2 * patience, loop_or_disk}, most_histories_a_second}},
+             {Listing::timeline, {LoopQuestion{2 * patience, loop_or_disk}, most_names_a_second}}} {}
 
-HttpServer::Answer ReplyCache::tell(const Question& question, protocol::Time now,
-                                    const std::optional<protocol::ElectionName>& work) {
+HttpServer::Answer ReplyCache::tell(const Question& question, protocol::Time now) {
     drop_old(now);
     std::unique_lock lock{mutex_};
     Lane& lane = lanes_.at(question.listing);
@@ -51,9 +51,8 @@ HttpServer::Answer ReplyCache::tell(const Question& question, protocol::Time now
         const std::shared_ptr<Kept> kept = found->second;
         lock.unlock();
         const std::lock_guard writing{kept->mutex};
-        if (const auto made = kept->replies.find(work); made != kept->replies.end()) return made->second;
-        if (work && kept->replies.size() >= most_histories_a_second) return too_many_questions();
-        return kept->replies.emplace(work, as_http_reply(kept->frame, work)).first->second;
+        if (!kept->reply) kept->reply = as_http_reply(kept->frame);
+        return *kept->reply;
     }
     if (lane.kept.size() >= lane.most_a_second) return too_many_questions();
     if (!lane.waiting.is_open()) lane.asked = question;

@@ -1,5 +1,5 @@
-// Replies of control.sock that HTTP serves, too. However many clients ask for one listing, the loop gets one question
-// at a time, a few in a second, and the same one at most once a second.
+// Replies of control.sock that HTTP serves, too, and the timelines of the web page. However many clients ask for one
+// listing, the loop gets one question at a time, a few in a second, and the same one at most once a second.
 #pragma once
 
 #include <compare>
@@ -18,7 +18,7 @@
 
 namespace bellwether::node {
 
-enum class Listing : std::uint8_t { runs, workers, history };
+enum class Listing : std::uint8_t { runs, workers, history, timeline };
 
 class ReplyCache {
 public:
@@ -34,9 +34,8 @@ public:
     explicit ReplyCache(Ask ask, protocol::Duration patience = LoopQuestion::usual_patience);
 
     // Called on a thread of the server, which also makes the text: a history may have megabytes, and the thread that
-    // calls show() sends the deadlines of sessions. With `work`, the reply is its timeline, made of the whole history.
-    HttpServer::Answer tell(const Question& question, protocol::Time now,
-                            const std::optional<protocol::ElectionName>& work = {});
+    // calls show() sends the deadlines of sessions.
+    HttpServer::Answer tell(const Question& question, protocol::Time now);
 
     // From any thread.
     void show(Listing listing, protocol::Frame reply, protocol::Time now);

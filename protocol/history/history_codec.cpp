@@ -4,7 +4,6 @@
 #include <optional>
 #include <string_view>
 
-#include "protocol/history/shard_events.hpp"
 #include "protocol/msgpack/map_writer.hpp"
 #include "protocol/msgpack/msgpack_reader.hpp"
 #include "protocol/msgpack/received_map.hpp"
@@ -63,12 +62,6 @@ private:
     std::optional<ReceivedMap> map_;
 };
 
-// Enough to tell whose change it is.
-Change work_in(const FieldsOfMap& fields) {
-    return {.election = fields.get<ElectionName>("election"),
-            .shards = static_cast<std::uint16_t>(fields.get<std::uint64_t>("shards"))};
-}
-
 Vote decode_vote(EncodedMap map) {
     const FieldsOfMap fields{map};
     return {.voter = fields.get<std::string>("voter"),
@@ -93,7 +86,9 @@ Frame encode_history(std::uint64_t id, const std::vector<Change>& changes, const
 
 Change decode_change(std::span<const std::byte> map) {
     const FieldsOfMap fields{map};
-    Change change = work_in(fields);
+    Change change;
+    change.election = fields.get<ElectionName>("election");
+    change.shards = static_cast<std::uint16_t>(fields.get<std::uint64_t>("shards"));
     change.leader = fields.get<std::string>("leader");
     change.term = fields.get<Term>("term");
     change.token = fields.get<Token>("token");
@@ -113,15 +108,6 @@ Change decode_change(std::span<const std::byte> map) {
     change.killed_after = fields.duration("killed_after_us").value_or(Duration{});
     change.overrun = fields.word("overrun", static_cast<std::uint8_t>(Overrun::ran_on) + 1, Overrun::killed);
     return change;
-}
-
-std::vector<Change> decode_history(const Frame& answer, const ElectionName& work) {
-    std::vector<Change> changes;
-    for (const EncodedMap map : items_under(answer, "changes")) {
-        const Change head = work_in(FieldsOfMap{map});
-        if (head.election == work || set_of(head) == work.view()) changes.push_back(decode_change(map));
-    }
-    return changes;
 }
 
 }  // namespace bellwether::protocol

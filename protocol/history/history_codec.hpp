@@ -19,7 +19,4 @@ namespace bellwether::protocol {
 // One entry of its `changes`. Fields that are missing or not understood keep their defaults.
 [[nodiscard]] Change decode_change(std::span<const std::byte> map);
 
-// The changes that such an answer has of one election, or of the shards of one set. The newest is first.
-[[nodiscard]] std::vector<Change> decode_history(const Frame& answer, const ElectionName& work);
-
 }  // namespace bellwether::protocol

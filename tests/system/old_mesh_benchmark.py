@@ -1,11 +1,15 @@
 """Measures what the past of a mesh costs. docs/internals/performance.md has the command and the figures.
 
 It needs optimised programs. A class fails if a figure misses its limit. All times of a daemon are processor times.
+Only `OpenPages` measures by the clock, so it needs a quiet host.
 """
 
 import statistics
+import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+from http.client import HTTPConnection
 
 import harness
 from harness import until
@@ -83,6 +87,49 @@ class ThirtyJobs(_Benchmark):
         new, old = self.measure("new"), self.measure("old")
         for who in new:
             self.report.ratio(f"old beside new: calls by {who}", old[who] / new[who], 2)
+
+
+class OpenPages(_Benchmark):
+    """Ten pages with different timelines ask as they do after news: each for /mesh and its timeline, every 2 s."""
+
+    def test_probes_beside_ten_pages(self):
+        mesh = self.voters(lease=4, http=True)
+        make_old(mesh)
+        leader = mesh.settle().node
+        times = {path: [] for path in ("mesh", "timeline", "leader", "ready")}
+        refused, is_over = [], threading.Event()
+
+        def ask(path, name=""):
+            begin = time.monotonic()
+            with closing(HTTPConnection("127.0.0.1", leader.http_port)) as connection:
+                connection.request("GET", f"/{path}/{name}")
+                answer = connection.getresponse()
+                answer.read()
+            if answer.status != 200:
+                refused.append(path)
+            times[path].append(1000 * (time.monotonic() - begin))
+
+        def follow(job):
+            is_over.wait(0.15 * JOBS.index(job) if JOBS.index(job) >= 6 else 0)  # Some at once, and some apart.
+            while not is_over.wait(2):
+                ask("mesh")
+                ask("timeline", job)
+
+        with ThreadPoolExecutor(10) as pool:
+            pages = [pool.submit(follow, job) for job in JOBS[:10]]
+            end = time.monotonic() + 30
+            try:
+                while time.monotonic() < end:
+                    ask("leader")
+                    ask("ready")
+                    time.sleep(0.01)
+            finally:
+                is_over.set()
+        for page in pages:
+            page.result()
+        for path, limit_ms in ("leader", 50), ("ready", 50), ("mesh", 2000), ("timeline", 2000):
+            self.report.times(f"/{path} beside ten pages", times[path], limit_ms)
+        self.report.line("refused", f"{len(refused)} {sorted(set(refused))}", not refused, "0")
 
 
 class ManyRecords(_Benchmark):

@@ -44,6 +44,13 @@ class OldJobs(harness.TestCase):
         self.assertEqual([name for name, answer in zip(in_use + JOBS, answers) if answer.status], in_use)
         self.assertEqual(b.status()["jobs"], [])
 
+    def test_each_of_ten_pages_gets_its_own_timeline_at_once(self):
+        a, _, _ = mesh = self.mesh(lease=3, synced=False)
+        make_old(mesh, names=1)
+        for job, answer in zip(JOBS, at_once(lambda job: a.http(f"/timeline/{job}"), JOBS[:10])):
+            self.assertEqual(answer.status, 200, answer.text)
+            self.assertEqual({event["election"] for event in answer.json["events"]}, {job})
+
     def test_the_status_warns_while_workers_can_still_start_jobs(self):
         mesh = self.mesh(workers=2)
         mesh.stop()

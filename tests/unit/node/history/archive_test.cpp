@@ -96,6 +96,33 @@ TEST_F(AnArchive, ShowsAllShardsOfAFailoverAsOneEventASecondLater) {
     EXPECT_EQ(events->front().label, "256 shards of orders");
 }
 
+TEST_F(AnArchive, MakesTheTimelineOfOneElectionOrSetAndWaitsOnlyOnceForASilentNode) {
+    std::vector<Account> accounts;
+    for (const std::string name : {"orders-0", "orders-1", "orders-old", "orders2", "mail"}) {
+        accounts.push_back(account(Cause::ended));
+        accounts.back().election = *protocol::ElectionName::parse(name);
+        accounts.back().shards = name == "orders-0" || name == "orders-1" ? 2 : 0;
+    }
+    alpha.archive.add(accounts);
+    const auto ask_for = [&](const char* name) {
+        alpha.archive.ask_for_client(now, {.election = *protocol::ElectionName::parse(name), .wants_timeline = true},
+                                     {second_node});
+        (void)alpha.archive.keep_deadlines(now);
+    };
+    ask_for("orders");
+    EXPECT_TRUE(alpha.answers.empty());
+    (void)alpha.archive.keep_deadlines(now += 1s);
+    ask_for("mail");
+    ASSERT_EQ(alpha.answers.size(), 2U);
+    ASSERT_EQ(alpha.answers[0]["events"].size(), 1U);
+    EXPECT_EQ(alpha.answers[0]["events"][0]["moves"].size(), 2U);
+    ASSERT_EQ(alpha.answers[1]["events"].size(), 1U);
+    EXPECT_EQ(alpha.answers[1]["events"][0]["election"], "mail");
+    now += 1s;
+    ask_for("mail");
+    EXPECT_EQ(alpha.sent.size(), 2U) << "a second later it asks again";
+}
+
 TEST_F(AnArchive, ShowsALongHistoryAtMostTenTimesASecond) {
     std::vector<Account> accounts(100, account(Cause::ended));
     for (std::size_t lock = 0; lock < accounts.size(); ++lock)

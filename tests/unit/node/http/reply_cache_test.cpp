@@ -39,17 +39,15 @@ TEST_F(AReplyCache, AsksTheSameQuestionOnceASecond) {
     EXPECT_EQ(status_at({Listing::runs}, Time{4s}), 503U) << "the loop hangs";
 }
 
-TEST_F(AReplyCache, MakesAFewTimelinesOfOneHistory) {
-    const auto timeline = [&](int number) {
-        return cache.tell({Listing::history}, {}, ElectionName::parse("work" + std::to_string(number)));
-    };
-    EXPECT_FALSE(std::holds_alternative<HttpReply>(timeline(0)));
-    show(Listing::history);
-    for (int number = 0; number < 8; ++number)
-        EXPECT_EQ(*std::get<HttpReply>(timeline(number)).shared, "{\"events\":[],\"has_older\":false}\n");
-    EXPECT_EQ(std::get<HttpReply>(timeline(8)).status, 503U);
-    EXPECT_EQ(status_at({Listing::history}), 200U);
-    EXPECT_EQ(asked, 1);
+TEST_F(AReplyCache, AsksForEachTimelineSoThatTheThreadOfTheProbesMakesNone) {
+    for (int page = 0; page < 10; ++page) {
+        const ReplyCache::Question timeline{Listing::timeline,
+                                            ElectionName::parse("work" + std::to_string(page)).value()};
+        EXPECT_EQ(status_at(timeline), waits);
+        show(Listing::timeline);
+        EXPECT_EQ(status_at(timeline), 200U);
+    }
+    EXPECT_EQ(asked, 10);
 }
 
 TEST_F(AReplyCache, GivesAReplyOnlyToThoseWhoAskedThatQuestion) {

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "protocol/msgpack/map_writer.hpp"
+
 namespace bellwether::protocol {
 namespace {
 
@@ -12,10 +14,9 @@ TEST(TheAnswerToHistory, HasTheChangesAndTheNodesThatDidNotAnswer) {
     EXPECT_NE(json.value().find(R"("changes":[{"election":"default","leader":"bravo",)"), std::string::npos);
 }
 
-TEST(TheAnswerToHistory, GivesBackTheChangesOfOneElectionOrSet) {
+TEST(TheAnswerToHistory, GivesBackEachFieldOfAChange) {
     using namespace std::chrono_literals;
-    const auto name = [](const char* text) { return ElectionName::parse(text).value(); };
-    const Change whole{.election = name("orders-3"),
+    const Change whole{.election = ElectionName::parse("orders-3").value(),
                        .leader = "bravo",
                        .term = {4},
                        .token = {4001},
@@ -35,12 +36,10 @@ TEST(TheAnswerToHistory, GivesBackTheChangesOfOneElectionOrSet) {
                        .shards = 6,
                        .killed_after = 10s,
                        .overrun = Overrun::ran_on};
-    const Change no_shard{.election = name("orders-7")};
-    const Frame answer = encode_history(7, {no_shard, whole, {}}, {"alpha"});
-    EXPECT_EQ(decode_history(answer, name("orders")), std::vector{whole});
-    EXPECT_EQ(decode_history(answer, name("orders-7")), std::vector{no_shard});
-    EXPECT_TRUE(decode_history(answer, name("mail")).empty());
-    EXPECT_TRUE(decode_history({answer.begin(), answer.end() - 1}, name("orders")).empty());
+    Frame entry;
+    MapWriter map{entry};
+    write_fields(map, whole);
+    EXPECT_EQ(decode_change(entry), whole);
 }
 
 }  // namespace
