@@ -15,15 +15,19 @@ function runRow({ slot_text: slot, host, started_text: start, duration_s: second
   return [slot, host, start, seconds === null ? '' : seconds === 0 ? '0 s' : length(seconds * second), remark(outcome)];
 }
 
-// `asked` is the question for the runs of the chosen job.
-function runTable(jobs, asked) {
+// `asked` is the question for the runs of the chosen job. Until its answer comes, it still has those of the job before.
+function runTable({ status, verdicts: { jobs } }, asked, isSilent) {
   if (jobs.length === 0) return [];
   const names = [['choose a job', ''], ...jobs.map(({ name }) => [name, name])];
   const job = jobs.some(({ name }) => name === chosen.job) ? chosen.job : '';
+  const runs = asked.name === job ?
+    [lagOf(asked, 'runs'),
+      shortTable('runs', ['slot', 'host', 'start', 'duration', 'result'], asked.reply?.runs.map(runRow) ?? [], 'run')] :
+    html('p', { class: isSilent ? 'bad' : undefined, 'data-key': 'lag' },
+      isSilent ? `${status.node} cannot list these runs now.` : `${status.node} has not listed these runs yet.`);
   return [
     html('section', { class: 'choices of-runs', 'data-key': 'choice of job' },
       choice('Show past runs:', names, job, (name) => choose({ job: name }))),
-    job && asked.name && tableSection('runs', `Runs of ${quoted(asked.name)}`, lagOf(asked, 'runs'),
-      shortTable('runs', ['slot', 'host', 'start', 'duration', 'result'], asked.reply?.runs.map(runRow) ?? [], 'run')),
+    job && tableSection('runs', `Runs of ${quoted(job)}`, runs),
   ];
 }

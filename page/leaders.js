@@ -20,17 +20,23 @@ function sharesOf(owners) {
   return [...shares].filter(([host]) => host).sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
-function electionRow({ status, metadata }, { name, leader: judged, reason }) {
+// A service that runs nowhere must not look like a lock that is free.
+const stressed = (judged, isMissed) => (isMissed && !isTrouble(judged) ? { ...judged, tone: 'risk' } : judged);
+
+function electionRow({ status, metadata }, { name, leader: judged, reason, missed }) {
   const { leader, token, candidate, candidates, ready_workers: ready } = named(status.elections, name);
   // Only a voter that serves the workers knows how many there are.
   const workers = ready ? [status.workers.limit === 0 ? 'workers' : amount(ready, 'worker')] : [];
-  const waiting = joined([...workers, ...candidates.filter((each) => each !== leader)], 5, ', ') || 'none';
-  if (leader === null) return [name, isTrouble(judged) ? remark(judged) : reason, '', waiting];
+  const waiting = joined([...workers, ...candidates.filter((each) => each !== leader)], 5, ', ') ||
+    (isWaking(status) ? '' : 'none');
+  if (leader === null) {
+    return [name, remark(isTrouble(judged) ? judged : stressed({ text: reason }, missed)), '', waiting];
+  }
   const own = metadata.filter(({ elections }) => elections.includes(name)).map(({ value }) => metadataOf(name, value));
   return [name, [candidate === 'session' ? `a process on ${leader}` : leader, own], String(token), waiting];
 }
 
-function setRow({ status, metadata }, { name, owners: judged }) {
+function setRow({ status, metadata }, { name, owners: judged, missed }) {
   const { owners } = named(status.shard_sets, name);
   const shards = new Set(status.elections.filter(({ set }) => set === name).map((shard) => shard.name));
   const ofHost = ([host, own]) => html('div', { class: 'share', 'data-key': host },
@@ -38,23 +44,24 @@ function setRow({ status, metadata }, { name, owners: judged }) {
     metadata.filter(({ leader, elections }) => leader === host && elections.some((each) => shards.has(each)))
       .map(({ value }, index) => metadataOf(index, value)));
   const shares = sharesOf(owners).map(ofHost);
+  const summary = remark(stressed(judged, missed));
   return [name, amount(owners.length, 'shard'),
-    shares.length > 0 ? folded('shares', remark(judged), shares) : remark(judged)];
+    shares.length > 0 ? folded('shares', summary, shares) : summary];
 }
 
 // What lacks a leader comes first, and what needs none last.
-const needOf = (judged, isIdle) => (isTrouble(judged) ? 0 : isIdle ? 2 : 1);
+const needOf = ({ missed, idle }) => (missed ? 0 : idle ? 2 : 1);
 
 // Between its runs, a scheduled job is only in the table of jobs.
 function leaderTable(mesh) {
   const all = mesh.verdicts.elections.filter(({ name, idle }) => !idle || !named(mesh.verdicts.jobs, name));
-  const rows = ranked(all, ({ leader, idle }) => needOf(leader, idle)).map((each) => electionRow(mesh, each));
+  const rows = ranked(all, needOf).map((each) => electionRow(mesh, each));
   return rows.length > 0 && tableSection('leaders', 'Elections',
     shortTable('leaders', ['election', 'leader', 'fencing token', 'other candidates'], rows, 'election'));
 }
 
 function setTable(mesh) {
-  const rows = ranked(mesh.verdicts.sets, ({ owners, idle }) => needOf(owners, idle)).map((each) => setRow(mesh, each));
+  const rows = ranked(mesh.verdicts.sets, needOf).map((each) => setRow(mesh, each));
   return rows.length > 0 && tableSection('sets', 'Sets of shards',
     shortTable('sets', ['set', 'size', 'shards per owner'], rows, 'set'));
 }

@@ -5,16 +5,26 @@
 // give a key to each element that may come, go or move between others with its tag.
 
 function redraw(parts) {
+  const controls = [...document.querySelectorAll('button, select, summary, [tabindex]')];
+  const focused = controls.indexOf(document.activeElement);
   updateChildren(document.querySelector('main'), parts);
-  drawPlots();
+  fitToWidth();
+  // If the control with the focus is gone, the next one gets it, or the keyboard would have to begin at the top again.
+  if (focused < 0 || controls[focused].isConnected) return;
+  for (const next of [...controls.slice(focused), ...controls.slice(0, focused).reverse()]) {
+    next.focus({ preventScroll: true });
+    if (next === document.activeElement) return;
+  }
 }
 
-// A plot can be drawn only when it has its place, and so its width.
-function drawPlots() {
+// A plot can be drawn only when it has its place, and so its width. The warning that stays at the top has more lines on
+// a narrow screen, and the browser must not scroll the focus to behind it.
+function fitToWidth() {
   for (const each of document.querySelectorAll('svg.plot')) updateChildren(each, each.draw(each.clientWidth));
+  document.documentElement.style.setProperty('--warning', `${document.querySelector('.silence')?.offsetHeight ?? 0}px`);
 }
 
-new ResizeObserver(drawPlots).observe(document.querySelector('main'));
+new ResizeObserver(fitToWidth).observe(document.querySelector('main'));
 
 function updateChildren(parent, children) {
   const keyOf = (node) => `${node.nodeName} ${node.dataset?.key}`;

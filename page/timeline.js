@@ -16,7 +16,11 @@ function timelineOf(work, { events: told, has_older: hasOlder }, now, nodes) {
   const events = all.filter(({ shards }) => Boolean(shards) === isSet);
   const since = hasOlder ? endOf(all[0]) : 0;
   const isOver = ({ leader, moves }) => leader || (isSet && moves.every(({ shard }) => shard >= work.owners.length));
-  const untilOf = (event) => (isOver(event) ? timeOf(event) : now);
+  // Only /mesh can tell whether work that has no leader now needs one: a lock may simply be free.
+  const isOutage = (event) => (isOver(event) ? event.outage :
+    (event.outage && !work.idle) || (work.lack && (event.outage || event === all.at(-1))));
+  const untilOf = (event) => (!isOver(event) && isOutage(event) ? now : timeOf(event));
+  const certain = events.filter((event) => isOver(event) || !work.doubtsLosses);
   return {
     name: work.name,
     isSet,
@@ -24,16 +28,16 @@ function timelineOf(work, { events: told, has_older: hasOlder }, now, nodes) {
     text: hasOlder &&
       `This page shows no change before ${moment(since)}. \`bellwether history --election ${work.name}\` has more.`,
     led: barsOverTime(work, events, since, now, nodes),
-    gaps: events.filter((event) => event.outage && endOf(event) < untilOf(event)).map((event) => ({
+    gaps: certain.filter((event) => isOutage(event) && endOf(event) < untilOf(event)).map((event) => ({
       from: endOf(event),
       until: untilOf(event),
       kind: 'gap',
       lack: isSet ? `${amount(event.moves.length, 'shard')} without an owner` : undefined,
       isBound: event.gap_is_bound,
     })),
-    marks: events.filter(({ fault }) => fault)
+    marks: certain.filter(({ fault }) => fault)
       .map((event) => ({ node: event.moves[0].previous, at: endOf(event), text: event.sentence })),
-    changes: events.filter((each) => each.leader || each.outage || each.fault || (work.lack && each === all.at(-1)))
+    changes: certain.filter((each) => each.leader || each.outage || each.fault || isOutage(each))
       .map((event) => changeOf(event, untilOf(event))),
   };
 }
@@ -120,6 +124,8 @@ function movesOf({ moves }) {
   return `${gains.map(([host, own]) => `${host ?? 'No host has'} got ${numbered(own)}`).join('; ')}.`;
 }
 
+const isWaking = (status) => status.waking_waits_for.length > 0;
+
 // When each host was away, oldest first. A daemon knows only roughly when it stopped itself, but it ran while it led.
 function absencesOf({ status, verdicts, absences, unix_ms: now }, led) {
   const past = absences.map(({ host, from_ms: begin, until_ms: end }) => {
@@ -131,7 +137,7 @@ function absencesOf({ status, verdicts, absences, unix_ms: now }, led) {
     const lastLed = Math.max(from, ...before.map((bar) => bar.until));
     return { node: host, from: lastLed, until, text: `${host} did not run for up to ${length(until - lastLed)}` };
   });
-  const still = verdicts.hosts.filter((host) => !host.present).map(({ name }) => {
+  const still = verdicts.hosts.filter((host) => !host.present && !isWaking(status)).map(({ name }) => {
     const { heard_ago_ms: ago } = named(status.peers, name);
     const from = ago === null ? 0 : (now - ago) * millisecond;
     return { node: name, from, until: now * millisecond, text: `${status.node} does not hear ${name}` };

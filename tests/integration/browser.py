@@ -89,9 +89,10 @@ class Browser:
             time.sleep(0.02)
         return value
 
-    def press(self, key, code=0):
+    def press(self, key, code=0, shift=False):
         text = {"Enter": "\r"}.get(key, "")
-        self.call("Input.dispatchKeyEvent", type="keyDown", key=key, windowsVirtualKeyCode=code, text=text)
+        self.call("Input.dispatchKeyEvent", type="keyDown", key=key, windowsVirtualKeyCode=code, text=text,
+                  modifiers=8 if shift else 0)
         self.call("Input.dispatchKeyEvent", type="keyUp", key=key, windowsVirtualKeyCode=code)
 
     def click(self, x, y):

@@ -1,11 +1,12 @@
 """The timeline of the live page explains a failover, of an election and of a set of shards."""
 
 import itertools
+import re
 import time
 
 import harness
 from harness import until
-from integration.live_page import OVERVIEW, PATIENCE, PHONE, PageCase, element
+from integration.live_page import OVERVIEW, PATIENCE, PHONE, PageCase, element, elements
 from system.drill.hardware import Dials
 
 CROSS, BAND = f"{OVERVIEW} .mark", f"{OVERVIEW} .gap"
@@ -124,6 +125,71 @@ class Failover(PageCase):
         self.assertEqual(len(page.boxes(CROSS)), 1)
         page.choose("Election", "cart")
         page.until_says("main", "bellwether history --election cart has more")
+
+
+class WithoutLeader(PageCase):
+    def row(self, table, name):
+        return f".{table} tr[data-key={name}]"
+
+    def test_a_lock_that_nobody_wants_is_no_outage(self):
+        page = self.page
+        a, b, c = mesh = self.mesh(http=True)
+        lock = "bellwether", "run", "--election", "cart", "--lock", "--", "sh", "-c"
+        a.spawn(*lock, "echo begins; exec sleep 600").until_says("begins")
+        page.visit(c)
+        page.choose("Election", "cart")
+        page.until_says(".close h3", "^a leads")
+        a.stop()
+        page.until_says(".close h3", "no leader.*the daemon of a was told to stop")
+        with self.subTest("while it is free"):
+            page.until_says(self.row("leaders", "cart"), "no candidate")
+            self.assertEqual(page.boxes(BAND), [])
+        with self.subTest("after the next holder"):
+            b.run(*lock, "true")
+            until(lambda: not mesh.leaders("cart"), "the lock is free")
+            page.until_says(".close h3", "^b took over from a")
+            page.until_says(self.row("leaders", "cart"), "no candidate")
+            self.assertEqual(page.boxes(BAND), [])
+
+    def test_a_service_that_was_stopped_is_missed(self):
+        page = self.page
+        a, _, c = self.mesh(http=True)
+        page.visit(c)
+        for name, table, flags in ("mail", "leaders", []), ("orders", "sets", ["--shards", 2]):
+            with self.subTest(name):
+                service = a.spawn("bellwether", "run", "--election", name, "--restart", *flags, "--", "sleep", 600)
+                page.until_says(self.row(table, name), "a process on a|a has 2")
+                page.choose("Election", name)
+                service.stop()
+                page.until_says(self.row(table, name) + " .risk", "service stopped")
+                page.until_says(".close h3", "no leader is known: .*process that led through a has ended")
+                self.assertNotEqual(page.boxes(BAND), [])
+
+    def test_a_gap_has_one_length(self):
+        page = self.page
+        a, _, c = self.mesh(http=True)
+        a.spawn("bellwether", "run", "--election", "orders", "--shards", 2, "--restart", "--",
+                "sh", "-c", '[ "$BELLWETHER_SHARD" = 0 ] && exec sleep 600; exit 1')
+        page.visit(c)
+        page.choose("Election", "orders")
+        sentence, gap = f"{element('.close h3')}?.innerText", f"{elements('.close .plot .gap')}.at(-1)?.textContent"
+        for _ in range(5):
+            said, drawn = page.wait_for(f"/no leader/.test({sentence}) && {gap} && [{sentence}, {gap}]", PATIENCE)
+            length = re.search(r"for (.*)", drawn)[1]
+            self.assertLessEqual(set(re.findall(r"no leader for ([\d.]+ m?s)", said)), {length}, said)
+            time.sleep(2)
+
+    def test_a_finished_change_still_says_that_the_majority_was_lost(self):
+        page = self.page
+        a, b, c = mesh = self.mesh(http=True, lease=3)
+        page.visit(c)
+        b.stop()
+        a.stop()
+        page.until_says(".close h3", "without a and b there is no majority")
+        b.start()
+        mesh.leader(among="b c")
+        page.until_says(".close h3", "took over from a")
+        self.assertIn("without a and b there was no majority", page.text(".close h3"))
 
 
 class WrongClock(PageCase):

@@ -1,8 +1,10 @@
 """The live page in use: while its node is gone, while it updates, and on a phone."""
 
+import time
+
 import harness
 from harness.scheduled import line
-from integration.live_page import PATIENCE, PHONE, PageCase, element, elements
+from integration.live_page import OVERVIEW, PATIENCE, PHONE, PageCase, element, elements
 
 
 class Silence(PageCase):
@@ -48,6 +50,59 @@ class Silence(PageCase):
                  "document.dispatchEvent(new Event('visibilitychange'))")
         self.assertEqual(page.run("document.title"), "No news from a")
 
+    def test_the_runs_of_one_job_do_not_stand_in_for_those_of_another(self):
+        page = self.page
+        a, = self.mesh("a", http=True)
+        a.run(*line("true"))
+        a.cli("run", "--election", "reports", "--once-per", "1d", "--", "false", status=1)
+        page.visit(a)
+        page.choose("Show past runs", "backups")
+        page.until_says(".runs", "succeeded")
+        a.pause()
+        page.choose("Show past runs", "reports")
+        self.assertRegex(page.text("[data-key=runs]"), r'^Runs of "reports"\s+a (has not listed|cannot list) these')
+        page.until_says("[data-key=runs]", "a cannot list these runs now")
+        a.resume()
+        page.until_says(".runs", "failed")
+
+    def test_the_warning_does_not_hide_the_focus_on_a_phone(self):
+        page = self.page
+        _, b, _ = self.mesh("frankfurt-db-1 frankfurt-db-2 frankfurt-db-3", http=True)
+        b.run(*line("true"))
+        page.look(PHONE, 500)
+        page.visit(b)
+        page.until_says(".close h3", "leads")
+        b.kill()
+        page.until_says("h1", "does not answer")
+        for control in "[data-key='Show past runs:'] select", "[data-key='Show the last'] select":
+            page.run(f"{element(control)}.focus()")
+            page.press("Tab", 9)
+            page.run(f"scrollBy(0, {element(control)}.getBoundingClientRect().top - 10)")  # Behind the warning.
+            page.press("Tab", 9, shift=True)
+            self.assertTrue(page.run(f"document.activeElement === {element(control)}"))
+            self.assertGreaterEqual(page.boxes(control)[0]["top"], page.boxes(".silence")[0]["bottom"], control)
+
+
+class Freeze(PageCase):
+    def test_a_daemon_that_wakes_says_that_it_does_not_know_yet(self):
+        page = self.page
+        a, b, c = self.mesh(http=True, lease=6)
+        page.visit(b)
+        b.pause()
+        time.sleep(7)
+        for peer in a, c:  # So b does not hear them before the page has asked.
+            peer.pause()
+        time.sleep(6)
+        b.resume()
+        page.until_says("h1", "^The mesh .* cannot be judged yet; b has just woken from a freeze")
+        self.assertIn("b does not know yet whether the mesh is well", page.text(".findings"))
+        self.assertNotRegex(page.text("main"), "silent|no leader is known|no node leads|lacks|1 of 3")
+        self.assertEqual(page.boxes(f"main .bad, .critical, .warning, {OVERVIEW} .gap, {OVERVIEW} .mark"), [])
+        page.until_says("h1", "lacks a leader")
+        for peer in a, c:
+            peer.resume()
+        page.until_says("h1", "; [abc] leads")
+
 
 class Redraws(PageCase):
     def has_focus(self, selector):
@@ -79,6 +134,21 @@ class Redraws(PageCase):
             self.assertTrue(page.run("find('has been silent')"))
             page.until_redrawn("main > header")
             self.assertEqual(page.run("String(getSelection())"), "has been silent")
+
+    def test_the_focus_goes_on_to_the_next_change_when_its_own_leaves_the_timeline(self):
+        page = self.page
+        a, b, _ = self.mesh(http=True)
+        b.cli("transfer", "b", "--for", "1h")
+        page.visit(a)
+        page.choose("Show the last", "minute")
+        page.until_says(".close header", "2 of 2")
+        page.run(f"{page.select('Show the last')}.focus()")
+        page.press("Tab", 9)
+        self.assertRegex(page.run("document.activeElement.ariaLabel"), "^a leads")
+        time.sleep(20)
+        b.cli("transfer", "a", "--for", "1h")
+        page.wait_for("!document.activeElement.ariaLabel?.startsWith('a leads')", 60 + PATIENCE)
+        self.assertRegex(page.run("document.activeElement.ariaLabel ?? ''"), "^[ab] took over")
 
     def test_controls_stay_as_they_are_while_the_mesh_changes(self):
         page = self.page
