@@ -4,6 +4,8 @@
 #include <chrono>
 #include <sstream>
 
+#include "protocol/workers/names.hpp"
+
 namespace bellwether::chaos {
 
 using protocol::Announcement;
@@ -15,6 +17,9 @@ namespace {
 constexpr std::chrono::seconds time_to_strike{1};
 // A daemon that runs repeats its announcements at least once a second.
 constexpr std::chrono::seconds longest_silence{2};
+// A winner may be killed before it announces its win, but it has announced the loss of the last leader just before. A
+// daemon that starts in its place needs longer until it leads.
+constexpr std::chrono::milliseconds time_to_win{250};
 
 bool is_believable(const Announcement& announcement, Time received) {
     return announcement.is_leader && announcement.valid_until && received < *announcement.valid_until;
@@ -46,6 +51,7 @@ void History::hear(Time received, const Announcement& announcement) {
     ++announcements_;
     Life& life = lives_.try_emplace({announcement.node, announcement.incarnation}, Life{received, {}}).first->second;
     life.last = std::max(life.last, std::min(received, announcement.clock));  // It may have waited in a queue.
+    if (announcement.is_leader) claimed_.emplace(announcement.election, announcement.node, term_of(announcement.token));
     follow_belief(source, received, announcement);
     follow_leader(source, received, announcement);
 }
@@ -108,7 +114,30 @@ bool History::has_outlived(const Mark& mark, const std::string& node, const Life
     return end < life.last + longest_silence || (mark.verb == "kill" && std::ranges::any_of(marks_, is_outlived));
 }
 
+// The observer heard the daemon of that leader at about that time, so it has missed nothing that the daemon said. At
+// the very end, the announcement of a leader may be on its way.
+bool History::was_watched(const Told& told, Time end) const {
+    const protocol::Duration silence = end < told.at + time_to_win ? longest_silence : time_to_win;
+    return std::ranges::any_of(lives_, [&](const auto& entry) {
+        const Life& life = entry.second;
+        return entry.first.first == told.leader && life.first <= told.at + time_to_win &&
+               told.at <= life.last + silence;
+    });
+}
+
+void History::find_unheard(Time end) {
+    std::set<Leadership> judged = claimed_;
+    // A node that knows the leader only through the voters has no token, and may name it for a lease after its death.
+    for (const auto& [election, node, term] : claimed_) judged.emplace(election, node, protocol::Term{});
+    for (Told told : told_) {
+        told.leader = std::string{protocol::without_suffix(told.leader)};
+        const bool is_new = judged.emplace(told.election, told.leader, term_of(told.token)).second;
+        if (is_new && !was_watched(told, end)) unheard_.push_back(std::move(told));
+    }
+}
+
 void History::close(Time end) {
+    find_unheard(end);
     std::vector<Mark> hits;
     for (const Mark& mark : marks_) {
         const auto is_spared = [&](const auto& entry) {

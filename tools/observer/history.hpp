@@ -5,7 +5,9 @@
 #include <cstddef>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
@@ -68,7 +70,8 @@ public:
     // Adds the mark "VERB NODE". An empty line is ignored.
     void mark(protocol::Time at, const std::string& line);
     void late(protocol::Time begin, protocol::Time end) { lates_.push_back({begin, end}); }
-    // Call this at the end of the run. A kill or term that has hit no daemon moves from marks() to misses().
+    // Call this at the end of the run. A kill or term that has hit no daemon moves from marks() to misses(), and
+    // unheard() is filled.
     void close(protocol::Time end);
 
     // Sorted by `begin`. Deadlines may lie in the future.
@@ -77,11 +80,14 @@ public:
     [[nodiscard]] const std::vector<Told>& told() const { return told_; }
     [[nodiscard]] const std::vector<Mark>& marks() const { return marks_; }
     [[nodiscard]] const std::vector<Mark>& misses() const { return misses_; }
+    // Other nodes named these leaders, while the observer did not listen to them. One entry for each leadership.
+    [[nodiscard]] const std::vector<Told>& unheard() const { return unheard_; }
     [[nodiscard]] const std::vector<Late>& lates() const { return lates_; }
     [[nodiscard]] std::size_t announcements() const { return announcements_; }
 
 private:
     using Order = std::pair<protocol::Incarnation, std::uint64_t>;
+    using Leadership = std::tuple<protocol::ElectionName, std::string, protocol::Term>;
     struct Source {
         std::optional<Order> newest;
         std::optional<Believed> open;
@@ -96,6 +102,8 @@ private:
     [[nodiscard]] bool is_known(const std::string& node) const;
     [[nodiscard]] bool has_outlived(const Mark& mark, const std::string& node, const Life& life,
                                     protocol::Time end) const;
+    [[nodiscard]] bool was_watched(const Told& told, protocol::Time end) const;
+    void find_unheard(protocol::Time end);
     void follow_belief(Source& source, protocol::Time received, const protocol::Announcement& announcement);
     void follow_leader(Source& source, protocol::Time received, const protocol::Announcement& announcement);
 
@@ -103,6 +111,8 @@ private:
     std::map<std::pair<std::string, protocol::Incarnation>, Life> lives_;
     std::vector<Believed> closed_;
     std::vector<Told> told_;
+    std::set<Leadership> claimed_;  // By the leader itself.
+    std::vector<Told> unheard_;
     std::vector<Mark> marks_;
     std::vector<Mark> misses_;
     std::vector<Late> lates_;

@@ -99,7 +99,8 @@ void add_options(CLI::App& app, Options& options) {
         "A mark is a line such as \"kill alpha\" that says what is being done to a node: kill, term, stop, cut, pause "
         "or blackout, and then restart, cont or heal. With --set, \"join w1\" says that this host wants shards.\n"
         "Exit status: 0 if there were never two leaders and tokens only grew, 1 if not, 2 for wrong arguments or an "
-        "error, 3 if no node led, or if a kill or term ended no daemon. With --set, it is also 1 if a shard waited too "
+        "error, 3 if no node led, if the nodes named a leader that was not heard, or if a kill or term ended no "
+        "daemon. With --set, it is also 1 if a shard waited too "
         "long, or if the shares are uneven at the end.\n"
         "Example:\n"
         "  bellwether-observe --run-dir /tmp/bellwether-mesh-$UID/five/run --for 60s");
@@ -167,7 +168,7 @@ int observe(const Options& options) {
         if (!picture) throw std::runtime_error{"cannot write " + options.report};
     }
     if (!report.is_safe()) return 1;
-    if (report.elections.empty()) return 3;
+    if (report.elections.empty() || !observer.history().unheard().empty()) return 3;
     if (set && !set->is_good()) return 1;
     return observer.history().misses().empty() ? 0 : 3;
 }

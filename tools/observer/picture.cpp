@@ -154,11 +154,13 @@ ordered_json election_of(const ElectionReport& report, const Observation& seen, 
 
 std::string title_of(const Observation& seen) {
     const Report& report = seen.report;
-    if (report.elections.empty()) return "No node led";
     for (const ElectionReport& each : report.elections) {
         if (!each.overlaps.empty()) return "Two leaders at once, for " + text(each.overlaps[0].length);
         if (!each.token_faults.empty()) return "A token went back";
     }
+    if (const auto& unheard = seen.history.unheard(); !unheard.empty())
+        return "The leader " + unheard.front().leader + " was not heard";
+    if (report.elections.empty()) return "No node led";
     return seen.history.misses().empty() ? "Never two leaders, and tokens only grew" : "A kill has hit no daemon";
 }
 
@@ -170,7 +172,8 @@ ordered_json drawing_of(const Observation& seen) {
     for (const ElectionReport& each : seen.report.elections) {
         elections.push_back(election_of(each, seen, at));
     }
-    const bool is_good = seen.report.is_safe() && !seen.report.elections.empty() && seen.history.misses().empty();
+    const bool is_good = seen.report.is_safe() && !seen.report.elections.empty() && seen.history.misses().empty() &&
+                         seen.history.unheard().empty();
     return {{"title", title_of(seen)},
             {"verdict", is_good ? "good" : "bad"},
             {"began_at", seen.began_at.time_since_epoch() / 1us},

@@ -158,6 +158,7 @@ Report make_report(const History& history) {
     Report whole;
     for (auto& [election, report] : reports) {
         report.election = election;
+        report.has_unheard_leader = std::ranges::count(history.unheard(), election, &Told::election) > 0;
         add_gaps_and_faults(report, history);
         add_overlaps(report);
         add_token_faults(report);

@@ -72,6 +72,7 @@ struct ElectionReport {
     std::vector<Mark> unanswered;  // A leader was silenced, and no other node took over.
     std::vector<Overlap> overlaps;
     std::vector<TokenFault> token_faults;
+    bool has_unheard_leader{};  // Then its changes, gaps and faults are counted wrongly.
 
     [[nodiscard]] std::size_t silenced_followers() const { return silenced - takeovers.size() - unanswered.size(); }
 };

@@ -56,9 +56,27 @@ std::string fault_lines(const ElectionReport& report) {
     return text;
 }
 
-std::string verdict(const Report& report) {
+// How many leaderships of each node were not heard.
+std::map<std::string, std::size_t> unheard_counts(const History& history) {
+    std::map<std::string, std::size_t> counts;
+    for (const Told& told : history.unheard()) ++counts[told.leader];
+    return counts;
+}
+
+std::string unheard_lines(const History& history) {
+    std::string text;
+    for (const auto& [node, count] : unheard_counts(history)) {
+        text += "  NOT HEARD: other nodes named " + node + " as the leader " + times(count) +
+                "; to watch it, run its daemon on this machine, and add its run directory with another --run-dir\n";
+    }
+    return text;
+}
+
+std::string verdict(const History& history, const Report& report) {
+    if (!report.is_safe()) return "  UNSAFE\n" + unheard_lines(history);
+    if (!history.unheard().empty()) return unheard_lines(history);
     if (report.elections.empty()) return "  NO NODE LED: no announcement of a leader was heard\n";
-    return report.is_safe() ? "  never two leaders, tokens only grew\n" : "  UNSAFE\n";
+    return "  never two leaders, tokens only grew\n";
 }
 
 std::string miss_lines(const History& history) {
@@ -169,17 +187,15 @@ std::string short_summary(const History& history, const Report& report) {
     std::string text;
     for (const ElectionReport& election : report.elections) text += fault_lines(election);
     if (const std::string doubt = about_accuracy(history, report); !doubt.empty()) text += "  " + doubt + '\n';
-    return text + verdict(report) + miss_lines(history);
+    return text + verdict(history, report) + miss_lines(history);
 }
 
 nlohmann::ordered_json to_json(const History& history, const Report& report, Time begin) {
     auto elections = nlohmann::ordered_json::array();
     for (const ElectionReport& election : report.elections) elections.push_back(election_json(election, begin));
-    return {{"announcements", history.announcements()},
-            {"marks", history.marks().size()},
-            {"missed", history.misses().size()},
-            {"observer_late", history.lates().size()},
-            {"safe", report.is_safe()},
+    return {{"announcements", history.announcements()}, {"marks", history.marks().size()},
+            {"missed", history.misses().size()},        {"unheard", unheard_counts(history)},
+            {"observer_late", history.lates().size()},  {"safe", report.is_safe()},
             {"elections", std::move(elections)}};
 }
 

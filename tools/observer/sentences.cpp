@@ -62,6 +62,7 @@ std::string what_happened(const Mark& fault) {
 }
 
 std::vector<std::string> sentences_about(const ElectionReport& report) {
+    if (report.has_unheard_leader) return {"Not each leader was heard, so faults and failovers are not counted."};
     std::vector<Duration> failovers;
     for (const Gap& gap : report.gaps) {
         if (gap.cause) failovers.push_back(gap.since_start());

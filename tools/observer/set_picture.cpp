@@ -71,7 +71,7 @@ std::string title_of_set(const SetReport& set) {
 ordered_json drawing_of_set(const Observation& seen, const SetReport& set) {
     const Scale at{seen.begin};
     ordered_json drawing = drawing_of(seen);
-    if (seen.report.is_safe() && (seen.history.misses().empty() || !set.is_good())) {
+    if (seen.report.is_safe() && seen.history.unheard().empty() && (seen.history.misses().empty() || !set.is_good())) {
         drawing["title"] = title_of_set(set);
         drawing["verdict"] = set.is_good() ? "good" : "bad";
     }

@@ -75,6 +75,7 @@ std::string about_shares(const SetReport& set) {
 
 std::string set_summary(const History& history, const Report& report, const SetReport& set) {
     const std::string name = "  " + set.rules.name.str() + ": ";
+    if (!history.unheard().empty()) return short_summary(history, report);  // Its shards would seem to have waited.
     std::string lines = name + about_waits(set) + '\n' + name + about_shares(set) + '\n';
     lines += short_summary(history, report) + long_wait_line(set);
     if (!set.is_even()) lines += "  UNEVEN SHARES of " + protocol::amount(set.rules.shards, "shard") + '\n';

@@ -157,5 +157,35 @@ TEST(History, AMarkIsAVerbAndANode) {
     EXPECT_FALSE(history.marks()[1].silences());
 }
 
+TEST(AnUnheardLeader, IsOneThatWasNamedWhileItsDaemonWasNotHeard) {
+    History history = killed_leader();
+    history.hear(at(900ms), follows("bravo", "alpha", 3000));
+    history.hear(at(901ms), follows("charlie", "alpha", 3000));
+    history.hear(at(2s), follows("charlie", "pod~3f9a", 4000));
+    history.close(at(5s));
+    ASSERT_EQ(history.unheard().size(), 2U);
+    EXPECT_EQ(history.unheard()[0].leader, "alpha");
+    EXPECT_EQ(history.unheard()[1].leader, "pod");
+}
+
+TEST(AnUnheardLeader, IsNoneThatWasKilledAsItWonOrIsNamedLate) {
+    History history = killed_leader();
+    history.hear(at(1s), follows("charlie", "", 0));
+    history.hear(at(1005ms), follows("delta", "charlie", 3000));
+    history.hear(at(3s), follows("echo", "alpha", 1000));
+    history.hear(at(4s), follows("foxtrot", "bravo", 0));
+    history.close(at(9s));
+    EXPECT_TRUE(history.unheard().empty());
+}
+
+TEST(AnUnheardLeader, IsNoneWhoseWordWasOnItsWayAtTheBeginningOrTheEnd) {
+    History history;
+    history.hear(at(0ms), follows("bravo", "alpha", 1000));
+    history.hear(at(5ms), follows("alpha", "", 0));
+    history.hear(at(990ms), follows("bravo", "alpha", 2000));
+    history.close(at(1s));
+    EXPECT_TRUE(history.unheard().empty());
+}
+
 }  // namespace
 }  // namespace bellwether::chaos
