@@ -59,11 +59,17 @@ class Silence(PageCase):
         page.choose("Show past runs", "backups")
         page.until_says(".runs", "succeeded")
         a.pause()
+        page.until_says("h1", "does not answer")
         page.choose("Show past runs", "reports")
-        self.assertRegex(page.text("[data-key=runs]"), r'^Runs of "reports"\s+a (has not listed|cannot list) these')
-        page.until_says("[data-key=runs]", "a cannot list these runs now")
+        self.assertRegex(page.text("[data-key=runs]"), r'^Runs of "reports"\s+a cannot list these runs now.$')
         a.resume()
         page.until_says(".runs", "failed")
+        page.until_says("h1", "a leads")
+        a.pause()
+        page.choose("Show past runs", "backups")  # Before the page knows that the node is frozen.
+        self.assertRegex(page.text("[data-key=runs]"), r'^Runs of "backups"\s+a has not listed these runs yet.$')
+        a.resume()
+        page.until_says(".runs", "succeeded")
 
     def test_the_warning_does_not_hide_the_focus_on_a_phone(self):
         page = self.page

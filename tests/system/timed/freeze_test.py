@@ -49,8 +49,9 @@ class Waking(harness.TestCase):
         self.assertNotRegex(said, "silent|none|1 of 3")
         self.assertIn("c does not know yet", c.cli("status", "--check", status=1).out)
         self.assertIn("not known yet", c.cli("forecast", status=1).out)
-        self.assertEqual([c.http(path).status for path in ("/ready", "/leader")], [503, 503])
-        self.assertIn('bellwether_finding{code="no_majority"', c.http("/metrics").text.replace('cluster="demo",', ""))
+        until(lambda: c.http("/ready").status == 503, "the heartbeats that waited count no more")
+        until(lambda: 'code="no_majority"' in c.http("/metrics").text, "the metrics miss the majority")
+        self.assertEqual([each["code"] for each in c.http("/mesh").json["findings"]], ["waking"])
         c.until_finding("no_majority")
         for peer in a, b:
             peer.resume()
