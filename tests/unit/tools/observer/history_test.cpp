@@ -157,11 +157,18 @@ TEST(History, AMarkIsAVerbAndANode) {
     EXPECT_FALSE(history.marks()[1].silences());
 }
 
+void hear_follower(History& history, protocol::Duration time, const std::string& node, const std::string& leader,
+                   std::uint64_t token) {
+    protocol::Announcement announcement = follows(node, leader, token);
+    announcement.clock = at(time);
+    history.hear(at(time), announcement);
+}
+
 TEST(AnUnheardLeader, IsOneThatWasNamedWhileItsDaemonWasNotHeard) {
     History history = killed_leader();
-    history.hear(at(900ms), follows("bravo", "alpha", 3000));
-    history.hear(at(901ms), follows("charlie", "alpha", 3000));
-    history.hear(at(2s), follows("charlie", "pod~3f9a", 4000));
+    hear_follower(history, 900ms, "bravo", "alpha", 3000);
+    hear_follower(history, 901ms, "charlie", "alpha", 3000);
+    hear_follower(history, 2s, "charlie", "pod~3f9a", 4000);
     history.close(at(5s));
     ASSERT_EQ(history.unheard().size(), 2U);
     EXPECT_EQ(history.unheard()[0].leader, "alpha");
@@ -170,19 +177,19 @@ TEST(AnUnheardLeader, IsOneThatWasNamedWhileItsDaemonWasNotHeard) {
 
 TEST(AnUnheardLeader, IsNoneThatWasKilledAsItWonOrIsNamedLate) {
     History history = killed_leader();
-    history.hear(at(1s), follows("charlie", "", 0));
-    history.hear(at(1005ms), follows("delta", "charlie", 3000));
-    history.hear(at(3s), follows("echo", "alpha", 1000));
-    history.hear(at(4s), follows("foxtrot", "bravo", 0));
+    hear_follower(history, 1s, "charlie", "", 0);
+    hear_follower(history, 1005ms, "delta", "charlie", 3000);
+    hear_follower(history, 3s, "echo", "alpha", 1000);
+    hear_follower(history, 4s, "foxtrot", "bravo", 0);
     history.close(at(9s));
     EXPECT_TRUE(history.unheard().empty());
 }
 
 TEST(AnUnheardLeader, IsNoneWhoseWordWasOnItsWayAtTheBeginningOrTheEnd) {
     History history;
-    history.hear(at(0ms), follows("bravo", "alpha", 1000));
-    history.hear(at(5ms), follows("alpha", "", 0));
-    history.hear(at(990ms), follows("bravo", "alpha", 2000));
+    hear_follower(history, 0ms, "bravo", "alpha", 1000);
+    hear_follower(history, 5ms, "alpha", "", 0);
+    hear_follower(history, 990ms, "bravo", "alpha", 2000);
     history.close(at(1s));
     EXPECT_TRUE(history.unheard().empty());
 }

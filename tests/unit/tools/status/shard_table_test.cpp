@@ -85,13 +85,15 @@ TEST_F(ASetOfShards, NamesThoseWithoutAnOwner) {
     EXPECT_EQ(protocol::shares_text(owners), "a has 1; no owner for shards 1, 2, 3, 4, 5, 6, 7 and 248 more");
 }
 
-TEST_F(ASetOfShards, ThatRunsNowhereIsGone) {
+TEST_F(ASetOfShards, ThatRunsNowhereHasNoCandidateOrIsAMissingService) {
     for (std::size_t shard = 0; shard < 12; ++shard) {
         lose(shard);
         status.elections[2 + shard].candidates.clear();
     }
-    EXPECT_THAT(shard_table(status, {}), HasSubstr("12 shards  service gone\n"));
+    EXPECT_THAT(shard_table(status, {}), HasSubstr("12 shards  no candidate\n"));
     EXPECT_EQ(summary_of(accounts(), nullptr).idle, std::vector<std::string>{"12 shards of orders"});
+    for (std::size_t shard = 0; shard < 12; ++shard) status.elections[2 + shard].service = protocol::Service::wanted;
+    EXPECT_THAT(shard_table(status, {}), HasSubstr("12 shards  service gone\n"));
 }
 
 TEST_F(ASetOfShards, ListsEachOwnerWhenItIsChosen) {
