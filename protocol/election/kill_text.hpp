@@ -7,11 +7,19 @@
 #include "protocol/base/time.hpp"
 #include "protocol/base/types.hpp"
 #include "protocol/base/wording.hpp"
+#include "protocol/messages/messages.hpp"
 
 namespace bellwether::protocol {
 
 [[nodiscard]] inline bool is_worth_report(Duration killed_after, Overrun overrun) {
     return killed_after > Duration{} || is_cut_short(killed_after, overrun);
+}
+
+// A leader tells of a kill when it lets go. It tells of a cut at once, since it may exit without letting go (11.22).
+[[nodiscard]] inline bool tells_of_kill(const ElectionView& view) {
+    const Duration after = std::chrono::milliseconds{view.remarks.killed_after_ms};
+    if (view.stands == Stands::leading) return is_cut_short(after, view.remarks.overrun);
+    return view.stands == Stands::none && is_worth_report(after, view.remarks.overrun);
 }
 
 // For example: "the work of tasks had not stopped within 5 s, and was killed".

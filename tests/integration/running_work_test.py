@@ -166,7 +166,8 @@ class OnAVoter(harness.TestCase):
         host.signal(signal.SIGTERM)
         host.until_exit(1)
         self.assertEqual(lock.wait(), 123, lock.output())
-        self.assertIn('"stock"', voter.until_finding("cut_short")["sentence"])
+        until(lambda: any('"stock"' in each["sentence"] for each in voter.findings()), "the voter reports it")
+        self.assertIn("was cut short", voter.cli("why", "--election", "stock", status=None).text)
         self.assertNotIn("grace_too_short", str(voter.findings()))
 
     def test_a_frozen_service_takes_the_locks_of_its_process_with_it_and_no_other(self):

@@ -165,6 +165,15 @@ class Interruptions(harness.TestCase):
         a.cli("transfer", "b", "--election", "indexer")
         yield
 
+    @fault("cut_short", 'cut the work of "stock" short', "see on a whether that work is done", "WorkInterrupted",
+           work="")
+    def test_a_stop_cuts_a_command_under_a_lock_short(stage, a, b, c):
+        holder = a.spawn("bellwether", "run", "--election", "stock", "--lock", "--", "sh", "-c", "echo held; sleep 1h")
+        holder.until_says("held")
+        a.stop()
+        a.start()
+        yield
+
 
 class Failures(harness.TestCase):
     @fault("job_failed", 'the work of "indexer" failed .*the work on a ended with status 137', OUTPUT[0],
