@@ -86,7 +86,8 @@ ExecStart=/usr/bin/bellwetherd {self.a.file} --node %i --state-dir {mesh.folder}
         job = self.systemd.spawn(f'{JOB} sh -c "{OBEYS}"')
         job.until_says("begins")
         told = time.monotonic()
-        self.systemd.ctl("stop", "bellwetherd@a")
+        self.systemd.ctl("stop", "--no-block", "bellwetherd@a")
+        job.until_says("asked to stop")
         self.assertLess(time.monotonic() - told, 5)
         self.assertEqual(job.wait(), 123, job.output())
         self.assertIn("cleans up", job.output())
@@ -166,8 +167,8 @@ class OnAVoter(harness.TestCase):
         host.signal(signal.SIGTERM)
         host.until_exit(1)
         self.assertEqual(lock.wait(), 123, lock.output())
-        until(lambda: any('"stock"' in each["sentence"] for each in voter.findings()), "the voter reports it")
-        self.assertIn("was cut short", voter.cli("why", "--election", "stock", status=None).text)
+        until(lambda: "was cut short" in voter.cli("why", "--election", "stock", status=None).text, "the voter knows")
+        until(lambda: any('"stock"' in each["sentence"] for each in voter.findings()), "it reports that")
         self.assertNotIn("grace_too_short", str(voter.findings()))
 
     def test_a_frozen_service_takes_the_locks_of_its_process_with_it_and_no_other(self):
