@@ -18,6 +18,11 @@ constexpr std::size_t threads_of_crowd = 90;  // A worker admits 80 calls.
 // Long enough for the crowd to fill all places, at eight new names a second, before the first needs its inner lock.
 constexpr Duration outer_hold_of_crowd = 4s;
 
+// Such a voter still grants a lock that no other host wants, and stays a voter meanwhile (14.14).
+bool is_to_be_removed(const Daemon& daemon) {
+    return !daemon.is_worker() && daemon.is_listed() && std::ranges::count(daemon.setup.voters(), daemon.id()) == 0;
+}
+
 }  // namespace
 
 LockTakers::LockTakers(const Plan& plan, Processes::World world, Turns& turns, std::function<void()> on_call)
@@ -116,6 +121,8 @@ void LockTakers::go_on(Thread& thread) {
         thread.has_ended = thread.is_of_crowd;
         return release_all(thread);
     }
+    if (thread.calls.empty() && is_to_be_removed(world_.daemons[thread.host.value - 1U]))
+        return in_this_round(thread, 100ms, &LockTakers::go_on);
     thread.calls.push_back({.lock = thread.locks[thread.calls.size()]});
     ask(thread);
 }
