@@ -95,7 +95,8 @@ class OpenPages(_Benchmark):
     def test_probes_beside_ten_pages(self):
         mesh = self.voters(lease=4, http=True)
         make_old(mesh)
-        leader = mesh.settle().node
+        leader = mesh["a"]
+        mesh.until_leads(leader)  # Another voter may lead for a moment after the start.
         times = {path: [] for path in ("mesh", "timeline", "leader", "ready")}
         refused, is_over = [], threading.Event()
 
