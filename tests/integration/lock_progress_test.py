@@ -20,7 +20,8 @@ using namespace std::chrono_literals;
 zmq::context_t context;
 void under_lock(const char* run_dir, const std::string& name, bool is_inner, const std::function<void()>& work) {
     client::Session session{context, run_dir, {.election = *protocol::ElectionName::parse(name),
-                                               .priority = protocol::Priority{1}, .is_lock = true, .is_inner = is_inner}};
+                                               .priority = protocol::Priority{1},
+                                               .is_lock = true, .is_inner = is_inner}};
     while (!session.guard().may_act()) {
         if (session.is_over()) return std::this_thread::sleep_for(100ms);
         (void)session.next(10ms);
