@@ -176,7 +176,8 @@ SelfReport Node::report() const {
     };
     if (host_.stop.waits_for_job()) add("stop_waits", awaited_jobs());
     for (const Election* election : agenda_.shown_anew()) {
-        if (election->has_ignored_revoke()) add("revoke_ignored", election->ignored_revoke_text());
+        const bool is_told = host_.stop.waits_for_job() && election->runs_job();  // By `stop_waits`.
+        if (election->has_ignored_revoke() && !is_told) add("revoke_ignored", election->ignored_revoke_text());
         if (election->has_silent_holder()) add("holder_silent", election->holder_text());
         if (election->keeps_service_from_its_name()) add("shard_name_taken", election->name().str());
     }

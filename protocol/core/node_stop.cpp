@@ -14,9 +14,18 @@ bool runs_any_job(const auto& elections) {
     return std::ranges::any_of(elections, [](const auto& entry) { return entry.second.runs_job(); });
 }
 
-// A later lock does not put the stop off. Otherwise locks that overlap would put each stop off to its limit (11.21).
-bool puts_stop_off(const Sessions& sessions, const DaemonStop& stop) {
-    return sessions.runs_scheduled_job() || (sessions.holds_lock() && sessions.holder()->granted_at <= stop.asked_at());
+bool has_waiting_call(const auto& elections) {
+    const auto has_one = [](const auto& entry) {
+        return std::ranges::any_of(entry.second.sessions().waiting(), &Session::is_job);
+    };
+    return std::ranges::any_of(elections, has_one);
+}
+
+// A later lock does not put the stop off. Otherwise locks that overlap would put each stop off to its limit. But while
+// it keeps the next daemon away, only this one can start a call that waits (11.21).
+bool puts_stop_off(const Sessions& sessions, const DaemonStop& stop, const auto& elections) {
+    if (!sessions.holds_lock()) return sessions.runs_scheduled_job();
+    return sessions.holder()->granted_at <= stop.asked_at() || has_waiting_call(elections);
 }
 
 }  // namespace
@@ -41,7 +50,7 @@ void Node::watch_stop() {
         stop.end_waits();
         wake_all();
     }
-    const auto is_awaited = [&](const auto& entry) { return puts_stop_off(entry.second.sessions(), stop); };
+    const auto is_awaited = [&](const auto& entry) { return puts_stop_off(entry.second.sessions(), stop, elections_); };
     if (stop.is_put_off() && (host_.now >= stop.waits_until() || std::ranges::none_of(elections_, is_awaited))) {
         stop.begin(host_.now);
         tell_of_stop();
@@ -53,7 +62,7 @@ void Node::watch_stop() {
 std::string Node::awaited_jobs() const {
     std::vector<std::string> jobs;
     for (const auto& [name, election] : elections_) {
-        if (host_.stop.is_put_off() ? puts_stop_off(election.sessions(), host_.stop) : election.runs_job())
+        if (host_.stop.is_put_off() ? puts_stop_off(election.sessions(), host_.stop, elections_) : election.runs_job())
             jobs.push_back(election.job_text());
     }
     return joined(jobs);

@@ -57,6 +57,26 @@ Findings worst_first(Findings found) {
     return found;
 }
 
+// A daemon lets go of its services, and may then still wait for a lock. No remedy but its own brings them back.
+void blame_waiting_stop(Findings& found, const Status& status) {
+    const auto stop = std::ranges::find(found, "stop_waits", &Finding::code);
+    if (stop == found.end()) return;
+    const auto was_let_go = [&](const ElectionName& name) {
+        const ElectionStatus* election = status.find(name);
+        return election != nullptr && election->reason == Reason::shutdown;
+    };
+    std::vector<ElectionName> stopped;
+    for (Finding& each : found) {
+        const bool lacks_host = each.code == "no_candidate" || each.code == "service_gone";
+        if (!lacks_host || !std::ranges::all_of(each.elections, was_let_go)) continue;
+        each.remedy = stop->remedy;
+        stopped.insert(stopped.end(), each.elections.begin(), each.elections.end());
+    }
+    for (Finding& each : found) {
+        if (each.code == "stop_waits") each.stops = stopped;
+    }
+}
+
 // A worker sees too little to judge the mesh, and hundreds of them should not repeat what the voters report.
 void look_at_worker(Findings& found, const Status& status) {
     look_at_safety(found, status);
@@ -188,6 +208,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     look_at_shares(found, status);
     look_at_heartbeat(found, status);
     look_at_versions(found, status);
+    blame_waiting_stop(found, status);
     return worst_first(std::move(found));
 }
 

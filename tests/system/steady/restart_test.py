@@ -1,5 +1,6 @@
 """SIGQUIT puts the stop of a daemon off, and a stop reports the lock that it cuts short."""
 
+import re
 import signal
 
 import harness
@@ -32,6 +33,20 @@ class Restart(harness.SteadyCase):
         a.until_exit(0)
         self.assertEqual(job.wait(), 0, job.output())
         until(lambda: [each["result"] for each in b.status()["jobs"]] == ["succeeded"], "b knows of the success")
+
+    def test_services_that_are_down_beside_a_later_lock_get_no_remedy_of_their_own(self):
+        a, = mesh = self.mesh("a")
+        begin(a, "web", "--restart", until_file=mesh.folder / "never")
+        begin(a, "first", "--lock", until_file=mesh.folder / "first")
+        a.signal(signal.SIGQUIT)
+        a.until_finding("stop_waits")
+        begin(a, "later", "--lock", until_file=mesh.folder / "later")
+        (mesh.folder / "first").touch()
+        a.until_finding("service_gone")
+        a.until_finding("no_candidate")
+        self.assertEqual(re.findall(r"(?m)^  > (\w+)", a.cli("status", status=None).text), ["wait"])
+        (mesh.folder / "later").touch()
+        a.until_exit(0)
 
     def test_the_remedy_ends_the_wait_and_the_lock_that_it_cuts_short_is_reported(self):
         a, b, _ = mesh = self.mesh("a b c")
