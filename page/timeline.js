@@ -11,7 +11,9 @@ const asCall = (event) => ({ ...event, isCall: true, outage: false, sentence: ev
 // `work` is an election or a set of /mesh, and `nodes` has the names of the hosts that have a lane of their own.
 function timelineOf(work, { events: told, has_older: hasOlder }, now, nodes) {
   const isSet = Boolean(work.owners);
-  const all = work.called ? told.map(asCall) : told;
+  // Only its holder says that an election is a lock. So work that nobody wants may be one, but keeps its failovers.
+  const isCall = ({ cause }) => work.called || (work.idle && !work.lack && cause === 'shutdown');
+  const all = told.map((event) => (isCall(event) ? asCall(event) : event));
   // A name may have been a set before it was an election, or the reverse.
   const events = all.filter(({ shards }) => Boolean(shards) === isSet);
   const since = hasOlder ? endOf(all[0]) : 0;
@@ -124,7 +126,7 @@ function movesOf({ moves }) {
   return `${gains.map(([host, own]) => `${host ?? 'No host has'} got ${numbered(own)}`).join('; ')}.`;
 }
 
-const isWaking = (status) => status.waking_waits_for.length > 0;
+const isWaking = (status) => status.waking_waits_for?.length > 0;  // An open page may outlast a way back.
 
 // When each host was away, oldest first. A daemon knows only roughly when it stopped itself, but it ran while it led.
 function absencesOf({ status, verdicts, absences, unix_ms: now }, led) {

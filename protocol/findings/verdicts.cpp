@@ -54,12 +54,6 @@ void write_workers(MapWriter& map, const Status& status, Deaths deaths) {
     });
 }
 
-// Only its holder says that an election is a lock. Other work that nobody wants any more looks the same.
-bool may_be_free_lock(const Status& status, const ElectionStatus& election) {
-    return is_unwanted(status, election) && election.service == Service::no && !election.is_paused &&
-           !status.is_waking();
-}
-
 void write_elections(MapWriter& map, const Status& status) {
     std::vector<const ElectionStatus*> elections;
     for (const ElectionStatus& election : status.elections) {
@@ -71,7 +65,7 @@ void write_elections(MapWriter& map, const Status& status) {
         entry.field("reason", how_it_is_led(status, *election));
         entry.field("idle", is_unwanted(status, *election));
         entry.field("brief", election->is_lock || election->may_await_grant() || status.is_scheduled(*election));
-        entry.field("called", is_called(status, *election) || may_be_free_lock(status, *election));
+        entry.field("called", is_called(status, *election));
         entry.field("missed", is_missed(status, *election));
     });
 }

@@ -151,6 +151,21 @@ class WithoutLeader(PageCase):
             page.until_says(self.row("leaders", "cart"), "no candidate")
             self.assertEqual(page.boxes(BAND), [])
 
+    def test_work_that_has_ended_keeps_its_failovers(self):
+        page = self.page
+        a, b, c = self.mesh(http=True)
+        work = "bellwether", "run", "--election", "mail", "--", "sh", "-c", "echo begins; exec sleep 600"
+        a.spawn(*work).until_says("begins")
+        standby = b.spawn(*work)
+        a.pause()
+        standby.until_says("begins")
+        standby.stop()
+        until(lambda: not b.leads("mail"), "the work has ended")
+        page.visit(c)
+        page.choose("Election", "mail")
+        page.until_says(self.row("leaders", "mail"), "no candidate")
+        until(lambda: page.boxes(BAND), "the gap of the failover is drawn")
+
     def test_a_service_that_was_stopped_is_missed(self):
         page = self.page
         a, _, c = self.mesh(http=True)
