@@ -56,6 +56,18 @@ class Waking(harness.TestCase):
         for peer in a, b:
             peer.resume()
 
+    def test_a_drain_fails_meanwhile_if_the_majority_needs_this_host(self):
+        _, b, c = self.mesh(lease=2 * LEASE, synced=False)
+        until(lambda: not b.findings(), "b finds the mesh well")
+        b.pause()
+        time.sleep(1)
+        c.kill()
+        time.sleep(LEASE)
+        b.resume()
+        time.sleep(LEASE)
+        self.assertEqual(b.status()["waking_waits_for"], ["c"])
+        self.assertIn("no majority without b", b.cli("drain", status=1).text)
+
 
 if __name__ == "__main__":
     harness.main()
