@@ -33,6 +33,23 @@ class RunUnderHidepid(harness.SteadyCase):
         run.until_says("worker ")
         return run, Path("/proc", run.output().split("worker ")[1].split()[0])
 
+    def test_a_daemon_that_cannot_see_process_1_knows_an_inner_lock_at_a_drain(self):
+        a = self.a
+        a.stop()
+        daemon = shutil.copy(a.bin / "bellwetherd", a.home)
+        harness.run("chown", "-R", "65534", a.home.parent)
+        a.spawn(*HIDDEN, daemon, a.file, "--node", "a", "--state-dir", a.state_dir.parents[1],
+                "--run-dir", a.run_dir.parents[1])
+        until(lambda: a.cli("status", status=None).status == 0, "the daemon is up")
+        lock = f"{self.program} run --lock --election"
+        outer = a.spawn(*HIDDEN, *lock.split(), "outer", "--", "sh", "-c",
+                        f"echo holds; until test -e go; do sleep 0.05; done; {lock} inner -- true")
+        outer.until_says("holds")
+        drain = a.spawn("bellwether", "drain")
+        drain.until_says("waiting for its end")
+        (a.home / "go").touch()
+        self.assertEqual((outer.wait(), drain.wait()), (0, 0))
+
     def test_it_warns_once_and_kills_a_hidden_worker_in_a_session_of_its_own(self):
         run, worker = self.start("--restart")
         run.until_says("warning: /proc hides a process of the command")

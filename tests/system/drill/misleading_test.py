@@ -206,8 +206,8 @@ class SilentHolders(harness.TestCase):
 
 
 class InnerLocks(harness.TestCase):
-    @fault("inner_lock_waits", r'work on a cannot get an inner lock.*holds "stock", and waits for "ledger"',
-           "end that pause or drain until the holder has finished", "HostAtRisk", work="")
+    @fault("inner_lock_waits", r'work on a may never get an inner lock.*holds "stock", and waits for "ledger"',
+           "end that pause or drain until it has finished", "HostAtRisk", work="")
     def test_the_inner_lock_of_a_holder_is_paused(stage, a, b, c):
         a.cli("pause", "--force", "ledger")
         holder = a.spawn("bellwether", "run", "--election", "stock", "--lock", "--",
