@@ -228,11 +228,19 @@ TEST_P(EndsOfRuns, ALockMayBeReleasedByClosing) {
     EXPECT_EQ(mesh.status(best).work.at(0).failures, 0U);
 }
 
-TEST_P(EndsOfRuns, ALockStaysOnItsHostAfterErrors) {
+TEST_P(EndsOfRuns, AHostKeepsItsTurnAtALockAfterErrors) {
     program.election = "lock";
-    const SessionId holder = lead_on(best);
-    wait_on(second);
-    EXPECT_TRUE(mesh.acts(retry(retry(holder))));
+    program.is_lock = true;
+    SessionId holder = mesh.campaign(best, program);
+    mesh.elapse_until(acts(holder));
+    mesh.campaign(second, program);
+    for (int error = 0; error < 3; ++error) {
+        const SessionId next = mesh.campaign(best, program);
+        mesh.elapse(20ms);
+        mesh.resign(holder, {.exit_status = 1});
+        holder = next;
+        mesh.elapse_until(acts(holder), 100ms);
+    }
     EXPECT_FALSE(mesh.status(best).work.at(0).is_service);
 }
 

@@ -65,7 +65,7 @@ TEST(ASummary, BlamesNoConnectionForANodeThatShutsDown) {
     EXPECT_EQ(shown(status),
               "the mesh \"demo\" is degraded: alpha leads, 3 of 3 voters are up, failure tolerance 0\n"
               "- charlie is shutting down\n"
-              "  > start the daemon of charlie again\n");
+              "  > wait until the daemon of charlie has exited; unless it restarts, start it then\n");
 }
 
 TEST(ASummary, SaysHowFarAChangeOfTheVotersIs) {
