@@ -19,11 +19,35 @@ time.sleep(float(sys.argv[2]))
 """
 
 
+def need_hidepid(test):
+    harness.need_root("to mount /proc with hidepid")
+    if (trial := harness.run(*HIDDEN, "test", "!", "-e", "/proc/1", status=None)).status != 0:
+        test.skipTest(f"this host mounts no /proc with hidepid: {trial.text}")
+
+
+class DaemonUnderHidepid(harness.TestCase):
+    def test_a_daemon_that_cannot_see_process_1_knows_an_inner_lock_at_a_drain(self):
+        need_hidepid(self)
+        a, = self.mesh("a", '[election]\ncandidate = "session"', start=False, judged=False)
+        program = shutil.copy(a.bin / "bellwether", a.home)
+        daemon = shutil.copy(a.bin / "bellwetherd", a.home)
+        harness.run("chown", "-R", "65534", a.home.parent)
+        a.spawn(*HIDDEN, daemon, a.file, "--node", "a", "--state-dir", a.state_dir.parents[1],
+                "--run-dir", a.run_dir.parents[1])
+        until(lambda: a.cli("status", status=None).out, "the daemon is up")
+        lock = f"{program} run --lock --election"
+        outer = a.spawn(*HIDDEN, *lock.split(), "outer", "--", "sh", "-c",
+                        f"echo holds; until test -e go; do sleep 0.05; done; {lock} inner -- true")
+        outer.until_says("holds")
+        drain = a.spawn("bellwether", "drain")
+        drain.until_says("waiting for its end")
+        (a.home / "go").touch()
+        self.assertEqual((outer.wait(), drain.wait()), (0, 0))
+
+
 class RunUnderHidepid(harness.SteadyCase):
     def setUp(self):
-        harness.need_root("to mount /proc with hidepid")
-        if (trial := harness.run(*HIDDEN, "test", "!", "-e", "/proc/1", status=None)).status != 0:
-            self.skipTest(f"this host mounts no /proc with hidepid: {trial.text}")
+        need_hidepid(self)
         self.a, = self.mesh("a")
         self.program = shutil.copy(self.a.bin / "bellwether", self.a.home)  # The build may be closed to that user.
 
@@ -32,23 +56,6 @@ class RunUnderHidepid(harness.SteadyCase):
                            str(dumpable), str(seconds))
         run.until_says("worker ")
         return run, Path("/proc", run.output().split("worker ")[1].split()[0])
-
-    def test_a_daemon_that_cannot_see_process_1_knows_an_inner_lock_at_a_drain(self):
-        a = self.a
-        a.stop()
-        daemon = shutil.copy(a.bin / "bellwetherd", a.home)
-        harness.run("chown", "-R", "65534", a.home.parent)
-        a.spawn(*HIDDEN, daemon, a.file, "--node", "a", "--state-dir", a.state_dir.parents[1],
-                "--run-dir", a.run_dir.parents[1])
-        until(lambda: a.cli("status", status=None).status == 0, "the daemon is up")
-        lock = f"{self.program} run --lock --election"
-        outer = a.spawn(*HIDDEN, *lock.split(), "outer", "--", "sh", "-c",
-                        f"echo holds; until test -e go; do sleep 0.05; done; {lock} inner -- true")
-        outer.until_says("holds")
-        drain = a.spawn("bellwether", "drain")
-        drain.until_says("waiting for its end")
-        (a.home / "go").touch()
-        self.assertEqual((outer.wait(), drain.wait()), (0, 0))
 
     def test_it_warns_once_and_kills_a_hidden_worker_in_a_session_of_its_own(self):
         run, worker = self.start("--restart")
