@@ -119,6 +119,7 @@ void LockTakers::keep_alive(Thread& thread) {
 void LockTakers::go_on(Thread& thread) {
     if (thread.calls.size() == thread.locks.size()) {
         thread.has_ended = thread.is_of_crowd;
+        if (thread.has_ended) last_end_in_crowd_ = world_.now;
         return release_all(thread);
     }
     if (thread.calls.empty() && is_to_be_removed(world_.daemons[thread.host.value - 1U]))

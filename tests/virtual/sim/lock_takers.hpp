@@ -29,6 +29,7 @@ public:
     // More threads than a worker has room for take a lock of their own, and a common one inside it. Each does so once.
     void add_crowd(NodeId worker);
     [[nodiscard]] bool is_crowd_at_work() const;
+    [[nodiscard]] TrueTime last_end_in_crowd() const { return last_end_in_crowd_; }
 
 private:
     static constexpr std::uint64_t first_session = std::uint64_t{1} << 48U;
@@ -70,6 +71,7 @@ private:
     std::map<protocol::SessionId, Thread*> by_session_;
     std::uint64_t next_session_ = first_session;
     std::deque<std::function<void()>> errands_;
+    TrueTime last_end_in_crowd_{};
 };
 
 }  // namespace bellwether::sim

@@ -47,8 +47,9 @@ void World::look_at_locks() {
         last_phase_.stage = stage;
         last_phase_.since = now_;
     };
-    // Far more than the holders need, who may each wait for their turn at two inner locks. A deadlock lasts for ever.
-    const bool is_overdue = lasts > 60s + 20 * outcome_.lease;
+    // A deadlock lasts for ever, so the limit is generous. It begins anew with each thread of a crowd that ends, because
+    // each of their turns can take a part of a lease.
+    const bool is_overdue = std::min(lasts, now_ - takers_.last_end_in_crowd()) > 60s + 20 * outcome_.lease;
     if (last_phase_.stage == settles) {
         if (!restarts_.empty()) return go_to(settles);
         // A quarantine, a cool-down, and what the operator has asked for last.
