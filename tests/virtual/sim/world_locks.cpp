@@ -47,8 +47,8 @@ void World::look_at_locks() {
         last_phase_.stage = stage;
         last_phase_.since = now_;
     };
-    // A deadlock lasts for ever, so the limit is generous. It begins anew with each thread of a crowd that ends, because
-    // each of their turns can take a part of a lease.
+    // A deadlock lasts for ever, so the limit is generous. It begins anew with each thread of a crowd that ends,
+    // because each of their turns can take a part of a lease.
     const bool is_overdue = std::min(lasts, now_ - takers_.last_end_in_crowd()) > 60s + 20 * outcome_.lease;
     if (last_phase_.stage == settles) {
         if (!restarts_.empty()) return go_to(settles);
