@@ -146,11 +146,8 @@ class FailedSync(harness.TestCase):
 class NodeJsPermissions(harness.TestCase):
     def test_the_package_names_the_flags_with_which_it_leads(self):
         harness.need("node")
-        flags = re.findall(r"--(?:experimental-)?permission", harness.run("node", "--help").out)[-1:]
-        if not flags:
-            self.skipTest("permissions need Node.js 20")
         node, package = self.enterContext(Node()), ROOT / "client/node"
-        flags.append(f"--allow-fs-read={package}")
+        flags = ["--permission", f"--allow-fs-read={package}"]
         code = "require(process.argv[1]).lead('jobs', (lead) => console.log('leads', lead.mayAct()))"
         while not node.sessions:
             service = harness.Process(["node", *flags, "-e", code, package], self.folder() / "service.log",

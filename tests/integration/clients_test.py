@@ -214,11 +214,9 @@ class NodeJs(packages.NodeJs, Pace, Exceptions, Cancellation, harness.TestCase):
         elsewhere = self.start(self.enterContext(Node()), "lead", "jobs", program=[*windows, self.driver[1]])
         self.assert_ends(elsewhere, 1, "needs Linux, and this is win32")
 
-    def test_its_own_tests_pass_on_node_18(self):
-        harness.need(str(OLDEST / "node"))
-        self.assertIn("v18.", run(oldest("node"), "--version").text)
+    def test_its_own_tests_pass(self):
         for tests in (ROOT / "client/node/test").glob("*.test.js"):
-            run(oldest("node"), tests)
+            run("node", tests)
 
     def test_notices_a_suspend_if_the_uptime_is_that_of_a_container(self):
         node, slept = self.enterContext(Node()), self.folder() / "slept"
@@ -244,7 +242,7 @@ class NodeJs(packages.NodeJs, Pace, Exceptions, Cancellation, harness.TestCase):
         os.mkfifo(pipe)
         code = ("require(process.argv[1]).lead('jobs', () => fs.promises.readFile(process.argv[2]),"
                 "{ stuckAfter: 500, exitWhenStuck: true })")
-        service = self.start(node, program=[oldest("node"), "-e", code, ROOT / "client/node", pipe])
+        service = self.start(node, program=["node", "-e", code, ROOT / "client/node", pipe])
         node.grant(600)
         self.assert_ends(service, -9, "ending the process")
 
@@ -254,7 +252,7 @@ class NodeJs(packages.NodeJs, Pace, Exceptions, Cancellation, harness.TestCase):
                           ("{ stop.abort(); throw new Error('cut off'); }", "143")):
             code = ("const stop = new AbortController(), timers = require('timers/promises'); require(process.argv[1])"
                     f".lead('jobs', () => {work}, {{ releaseOnError: true, signal: stop.signal }})")
-            self.assert_reports([oldest("node"), "-e", code, ROOT / "client/node"], end)
+            self.assert_reports(["node", "-e", code, ROOT / "client/node"], end)
 
     def test_names_a_runtime_whose_clock_begins_with_the_process(self):
         for runtime in ("Bun", "Deno"):

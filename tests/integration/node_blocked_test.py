@@ -10,7 +10,6 @@ import time
 import harness
 from harness import ROOT, holds, run, until
 from integration.clients.fake import order
-from integration.clients.packages import oldest
 
 PACKAGE = ROOT / "client/node"
 LEASE, SESSION_TIMEOUT = 2, 3  # Seconds.
@@ -53,7 +52,7 @@ class _Programs(harness.TestCase):
         return self.mesh("a b c", f'[local]\nsession_timeout = "{SESSION_TIMEOUT}s"', lease=LEASE, **options)
 
     def start(self, host, code, kind="", package=PACKAGE):
-        return host.spawn(oldest("node"), "-e", PRELUDE + code, package, kind, stdin=subprocess.PIPE, cwd=self.place)
+        return host.spawn("node", "-e", PRELUDE + code, package, kind, stdin=subprocess.PIPE, cwd=self.place)
 
     def begin(self, host, code, kinds=KINDS, **options):
         programs = [self.start(host, code, kind, **options) for kind in kinds]
@@ -239,7 +238,7 @@ class Turns(_Programs):
         a, _, _ = self.hosts()
         section = (PACKAGE / "README.md").read_text().split("## A blocked event loop")[1]
         code = re.search(r"```js\n(.*?)```", section, re.S)[1].replace("bellwether-client", str(PACKAGE / "index.js"))
-        service = a.spawn(oldest("node"), "--input-type=module", "-e", code)
+        service = a.spawn("node", "--input-type=module", "-e", code)
         service.until_says("a blocking piece")
         holds(lambda: "bellwether:" not in service.output(), "it gets no warning", 7)
         service.send_signal(signal.SIGTERM)
@@ -325,7 +324,7 @@ class Surroundings(_Programs):
                      "if (threads.isMainThread) new threads.Worker(__filename); else %s;",
                      "const cluster = require('node:cluster');"
                      "if (cluster.isPrimary) cluster.fork(); else %s.then(() => process.disconnect());"):
-            self.assert_succeed([a.spawn(oldest("node"), self.script(code % self.KEEPS))])
+            self.assert_succeed([a.spawn("node", self.script(code % self.KEEPS))])
 
     def test_the_thread_needs_no_file_beside_a_bundle(self):
         harness.need("esbuild")
@@ -333,22 +332,18 @@ class Surroundings(_Programs):
         bundle = self.folder() / "bundle.js"
         run("esbuild", self.script(self.KEEPS), "--bundle", "--platform=node", "--minify", "--keep-names",
             f"--outfile={bundle}")
-        self.assert_succeed([a.spawn(oldest("node"), bundle)])
+        self.assert_succeed([a.spawn("node", bundle)])
 
     def test_without_the_thread_a_lock_works_and_its_loss_is_explained(self):
         a, _, _ = self.hosts()
-        flags = [flag for flag in ("--permission", "--experimental-permission", "--allow-net")
-                 if run("node", "--help").text.count(f"  {flag} ")]
-        if not flags:
-            self.skipTest("this Node.js has no permissions")
-        node = "node", "--no-warnings", *flags, "--allow-fs-read=*"
+        node = "node", "--no-warnings", "--permission", "--allow-net", "--allow-fs-read=*"
         self.assert_succeed([a.spawn(*node, self.script(self.KEEPS.replace("nap(", "void (")))])
         a.spawn(*node, self.script(self.KEEPS)).until_says("add --allow-worker")
         self.assert_succeed([a.spawn(*node, "--allow-worker", self.script(self.KEEPS))])
 
     def test_a_deleted_working_directory_is_named_as_the_cause_of_a_missing_thread(self):
         a, _, _ = self.hosts()
-        program = a.spawn("sh", "-c", 'rmdir "$PWD" && exec "$@"', "sh", oldest("node"), self.script(self.KEEPS),
+        program = a.spawn("sh", "-c", 'rmdir "$PWD" && exec "$@"', "sh", "node", self.script(self.KEEPS),
                           cwd=self.folder())
         program.until_says("The working directory of this process was deleted")
         self.assertNotIn("--allow-worker", program.output())

@@ -72,8 +72,7 @@ function findFake(runDir) {
 
 // Under `node --permission`, a retry cannot help.
 function requirePermission(scope, flag, file) {
-  const isKnown = process.allowedNodeEnvironmentFlags.has(flag); // Only newer versions guard sockets.
-  if (!process.permission || !isKnown || process.permission.has(scope, file)) return;
+  if (!process.permission || process.permission.has(scope, file)) return;
   throw new BellwetherError('forbidden', 'the permissions of Node.js keep this program from the daemon: start node ' +
     `with ${flag}${file ? `=${file}` : ''}`);
 }

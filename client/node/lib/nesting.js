@@ -5,7 +5,6 @@ const { AsyncLocalStorage } = require('node:async_hooks');
 
 // Only the outermost lock counts. Otherwise tasks that begin each other under locks would hold up a drain for ever.
 const outermost = new AsyncLocalStorage();
-let holders = 0;
 
 // The outermost lock of the caller's context, if that is still held. Its `isHeld` turns false when its work ends.
 function lockAround() {
@@ -15,12 +14,10 @@ function lockAround() {
 
 async function runAsOutermost(work, leadership) {
   const around = { isHeld: true };
-  holders++;
   try {
     return await outermost.run(around, work, leadership);
   } finally {
     around.isHeld = false;
-    if (--holders === 0) outermost.disable(); // Before Node.js 24, a storage slows each promise of the program.
   }
 }
 

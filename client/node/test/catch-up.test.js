@@ -18,7 +18,8 @@ test('a deadline that passes during a question ends nothing before the next dead
     },
     explainExpiry() {},
   };
-  const lease = new Lease({ token: 1001 }, session);
+  const grant = { token: 1001, clock_ns: 0, valid_until_ns: 0, monotonic_valid_until_ns: 0, uptimeDeadline: 0 };
+  const lease = new Lease(grant, session);
   clearTimeout(lease.expiry);
   lease.timeLeft = () => (timesLeft.length > 1 ? timesLeft.shift() : timesLeft[0]);
   assert.ok(lease.checkClock());

@@ -116,7 +116,7 @@ class NodeJs(Package):
     def program(project, text):
         main = project / ("main.mjs" if text.startswith("import") else "main.js")
         main.write_text(text)
-        return [oldest("node"), main]
+        return ["node", main]
 
 
 class Java(Package):
