@@ -49,7 +49,7 @@ std::string user_name(uid_t uid) {
 std::string why_forbidden(const std::filesystem::path& path) {
     // Nothing inside a closed directory can be examined, so the first path that can be is the closed one.
     std::filesystem::path closed = path;
-    struct stat status {};
+    struct stat status{};
     while (::stat(closed.c_str(), &status) != 0) {
         if (!closed.has_relative_path()) return "Permission denied: " + path.string();
         closed = closed.parent_path();

@@ -10,15 +10,11 @@ if(spdlog_FOUND AND TARGET fmt::fmt)  # A spdlog with its own copy of fmt clashe
     set(has_spdlog ON)
 endif()
 bellwether_needs(has_spdlog "spdlog with an external fmt" "libspdlog-dev libfmt-dev" "spdlog-devel fmt-devel")
-if(has_spdlog AND fmt_VERSION VERSION_LESS 11.1 AND CMAKE_CXX_COMPILER_ID STREQUAL Clang
-   AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 20)  # The header says why.
+if(has_spdlog AND fmt_VERSION VERSION_LESS 11.1 AND CMAKE_CXX_COMPILER_ID STREQUAL Clang)  # The header says why.
     target_compile_options(spdlog::spdlog INTERFACE --include=${PROJECT_SOURCE_DIR}/node/log/old_fmt.hpp)
 endif()
 find_package(SQLite3 QUIET)
 bellwether_needs(SQLite3_FOUND SQLite libsqlite3-dev sqlite-devel)
-if(SQLite3_FOUND AND NOT TARGET SQLite3::SQLite3)  # Newer versions of CMake warn of the old name.
-    add_library(SQLite3::SQLite3 ALIAS SQLite::SQLite3)
-endif()
 find_package(nlohmann_json QUIET)
 bellwether_needs(nlohmann_json_FOUND nlohmann-json nlohmann-json3-dev json-devel)
 find_package(PkgConfig QUIET)

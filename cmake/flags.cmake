@@ -1,7 +1,10 @@
 # The compilers that can build bellwether, and the flags of each type of build.
 
-set(oldest_GNU 11)
-set(oldest_Clang 14)
+set(oldest_GNU 16)
+set(oldest_Clang 22)
+if(BELLWETHER_STATIC AND NOT CMAKE_SYSTEM_PROCESSOR STREQUAL CMAKE_HOST_SYSTEM_PROCESSOR)
+    set(oldest_GNU 15)  # The newest cross compiler with which the archive could be tried.
+endif()
 if(CMAKE_CXX_COMPILER_VERSION VERSION_LESS "${oldest_${CMAKE_CXX_COMPILER_ID}}")
     message(FATAL_ERROR " bellwether needs at least gcc ${oldest_GNU} or clang ${oldest_Clang}, and "
                         "${CMAKE_CXX_COMPILER} is ${CMAKE_CXX_COMPILER_VERSION}: set CXX, and use a new build folder.")
@@ -10,9 +13,10 @@ endif()
 if(NOT CMAKE_BUILD_TYPE)
     set(CMAKE_BUILD_TYPE Release)
 endif()
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # There are none, and a source that is scanned cannot join a unity build.
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
 # No NDEBUG in any of them: a node that is wrong is worse than a node that is down, so contracts are checked in release

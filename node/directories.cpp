@@ -92,7 +92,7 @@ bool claim_private_directory(const fs::path& directory, unsigned uid, const std:
     if (!is_new && errno != EEXIST) {
         throw std::system_error(errno, std::generic_category(), "cannot make the directory " + directory.string());
     }
-    struct stat status {};
+    struct stat status{};
     const bool is_ours = ::lstat(directory.c_str(), &status) == 0 && S_ISDIR(status.st_mode) && status.st_uid == uid &&
                          (status.st_mode & 0077U) == 0;
     if (!is_ours) {

@@ -93,15 +93,14 @@ LocalApi::LocalApi(const Config& config, const NodeConfig& self, const protocol:
                 [this](protocol::SessionEvent event) { news_.post(protocol::Event{std::move(event)}); }},
       control_{context_, refusals_, access_, setup, incarnation, news_, sessions_},
       kill_socket_{access_},
-      http_{protocol::Announcement{.cluster = config.cluster, .node = self.name},
-            access_,
-            names_of(config, self),
-            registry_for_http(),
-            changes_,
-            [this](Overview::Form form) {
-                news_.post(StatusAsked{Interface::http, form == Overview::Form::readiness});
-            },
-            [this](const ReplyCache::Question& question) { ask_for_http(question); }},
+      http_{
+          protocol::Announcement{.cluster = config.cluster, .node = self.name},
+          access_,
+          names_of(config, self),
+          registry_for_http(),
+          changes_,
+          [this](Overview::Form form) { news_.post(StatusAsked{Interface::http, form == Overview::Form::readiness}); },
+          [this](const ReplyCache::Question& question) { ask_for_http(question); }},
       http_port_{self.http ? self.http : config.http},
       limiter_{context_, refusals_, Strangers::processes} {
     leader_.guard_with(limiter_);

@@ -175,12 +175,12 @@ void Loop::inspect() {
     if (now_ < next_inspection_) return;
     next_inspection_ = now_ + inspect_every;
     protocol::SelfReport report = parts_.station.report(now_);
-    if (!failed_vote_.empty() && std::ranges::count(report.troubles, "disk_fails", &protocol::Trouble::code) == 0) {
+    if (!failed_vote_.empty() && !std::ranges::contains(report.troubles, "disk_fails", &protocol::Trouble::code)) {
         report.troubles.push_back({"disk_fails", failed_vote_});
     }
     if (report == report_) return;
     for (const protocol::Trouble& trouble : report.troubles) {
-        if (std::ranges::count(report_.troubles, trouble.code, &protocol::Trouble::code) > 0) continue;
+        if (std::ranges::contains(report_.troubles, trouble.code, &protocol::Trouble::code)) continue;
         spdlog::warn("{}", protocol::finding_of(setup_.own().name, trouble).sentence);
     }
     report_ = std::move(report);

@@ -28,7 +28,7 @@ void log_list_of_voters(const std::vector<protocol::NodeId>& voters, const Reloa
     std::vector<std::string> missing;
     const Config config = reload.config();
     for (const NodeConfig& node : config.nodes) {
-        if (node.is_voter() && std::ranges::count(voters, node.id) == 0) missing.push_back(node.name);
+        if (node.is_voter() && !std::ranges::contains(voters, node.id)) missing.push_back(node.name);
     }
     if (missing.empty()) {
         spdlog::info("the voters are now {}", fmt::join(names, ", "));
@@ -158,7 +158,7 @@ protocol::SelfReport NodeStation::report(Time now) const { return {parts_.transp
 std::vector<protocol::Trouble> NodeStation::troubles(Time now) const {
     std::vector<protocol::Trouble> all = parts_.self_check.troubles();
     const auto add = [&](const char* code, const std::string& text) {
-        if (!text.empty() && std::ranges::count(all, code, &protocol::Trouble::code) == 0) all.push_back({code, text});
+        if (!text.empty() && !std::ranges::contains(all, code, &protocol::Trouble::code)) all.push_back({code, text});
     };
     add("reload_refused", parts_.reload.unseen_refusal());
     for (const protocol::Trouble& trouble : parts_.transport.troubles()) add(trouble.code.c_str(), trouble.text);

@@ -39,7 +39,7 @@ void StopWatch::tell_of_wait(const protocol::SelfReport& report) {
     std::vector<protocol::Trouble> awaited = report.troubles;
     std::erase_if(awaited, [](const auto& each) { return each.code != "stop_waits" && each.code != "revoke_ignored"; });
     for (const protocol::Trouble& work : awaited) {
-        if (std::ranges::count(awaited_, work) > 0) continue;
+        if (std::ranges::contains(awaited_, work)) continue;
         spdlog::info("the stop waits, because {}; SIGTERM cuts that work short", work.text);
         supervisor_.tell("STATUS=The stop waits, because " + work.text);
     }

@@ -79,13 +79,14 @@ endif()
 
 add_library(bellwether::client ALIAS bellwether_client)
 add_library(bellwether::c ALIAS bellwether_c)
-set_target_properties(${libraries} PROPERTIES EXCLUDE_FROM_ALL ON UNITY_BUILD_BATCH_SIZE 32)
+set_target_properties(${libraries} PROPERTIES EXCLUDE_FROM_ALL ON UNITY_BUILD_BATCH_SIZE 32 CXX_SCAN_FOR_MODULES OFF)
 foreach(library IN LISTS libraries)
     # Our folder comes first, because that project may have a protocol/ or client/ of its own. Its warnings are not meant
     # for our code, and our assertions stay on in its release build.
     target_include_directories(${library} BEFORE PRIVATE ${PROJECT_SOURCE_DIR})
     target_include_directories(${library} SYSTEM INTERFACE ${bellwether_include})
-    target_compile_features(${library} PRIVATE cxx_std_20)
+    target_compile_features(${library} PRIVATE cxx_std_23)
     target_compile_options(${library} PRIVATE -w -UNDEBUG)
 endforeach()
+# The headers ask for no more, so that a program keeps its own standard.
 target_compile_features(bellwether_client INTERFACE cxx_std_20)

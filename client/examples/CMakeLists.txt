@@ -1,5 +1,5 @@
 # A project of its own, as yours would be: cmake -B build && cmake --build build, once bellwether is installed.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(bellwether_examples LANGUAGES C CXX)
 
 find_package(bellwether REQUIRED)

@@ -46,7 +46,7 @@ std::filesystem::path directory_meant(const std::filesystem::path& base, const s
 
 // If a file lacks one of these words, its author needs an example more than a list of errors. It may not even be TOML.
 bool has_usual_shape(std::string_view text) {
-    const auto has_word = [&](std::string_view word) { return text.find(word) != std::string_view::npos; };
+    const auto has_word = [&](std::string_view word) { return text.contains(word); };
     constexpr std::array words{"cluster", "[[node]]", "heartbeat", "vote", "tcp://"};
     return has_word("[[voter]]") || std::ranges::all_of(words, has_word);
 }

@@ -69,7 +69,7 @@ std::string without_hidden(std::string_view text) {
 std::string without_controls(std::string_view text, std::string_view kept) {
     std::string out;
     for (std::size_t i = 0; i < text.size(); ++i) {
-        if (!is_control_at(text, i) || kept.find(text[i]) != std::string_view::npos) {
+        if (!is_control_at(text, i) || kept.contains(text[i])) {
             out += text[i];
         } else {
             out += text[i] == '\n' ? "\\n" : "\\x" + hex_digits(static_cast<unsigned char>(text[i]));

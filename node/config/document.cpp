@@ -26,13 +26,13 @@ Stumble stumble_at(std::string_view text, Place error) {
     text = text.substr(0, text.find_first_of("\r\n"));
     const std::string_view before = text.substr(0, static_cast<std::size_t>(error.column));
     const bool is_at_line_end = static_cast<std::size_t>(error.column) > text.size();
-    if (before.find('=') == std::string_view::npos) return {{}, is_at_line_end};
+    if (!before.contains('=')) return {{}, is_at_line_end};
     text.remove_prefix(before.find_last_of("=[,{") + 1);
     text.remove_prefix(std::min(text.find_first_not_of(" \t"), text.size()));
     return {text, is_at_line_end};
 }
 
-bool is_one_of(char c, std::string_view characters) { return characters.find(c) != std::string_view::npos; }
+bool is_one_of(char c, std::string_view characters) { return characters.contains(c); }
 
 // For text without quotes, toml++ reports a malformed number or boolean. This names the likely error instead.
 std::optional<std::string> wrong_with_value(std::string_view value, bool ends_line) {
@@ -67,7 +67,7 @@ constexpr std::array<Explanation, 10> explanations{{
 }};
 
 std::string explain_syntax_error(std::string_view text, Place place, std::string_view description) {
-    const auto says = [&](std::string_view words) { return description.find(words) != std::string_view::npos; };
+    const auto says = [&](std::string_view words) { return description.contains(words); };
     if (says("utf-8")) return "a character is not UTF-8: save the file in that encoding";
     if (!says("cannot redefine") && !says("expected space or tab")) {
         const auto [value, ends_line] = stumble_at(text, place);

@@ -43,7 +43,7 @@ public:
 
     // The option_text() of an argument replaces its name in the usage line.
     [[nodiscard]] std::string make_option_usage(const CLI::Option* option) const override {
-        const std::string text = option->get_option_text();
+        const std::string& text = option->get_option_text();
         return text.empty() ? CLI::Formatter::make_option_usage(option) : text;
     }
 

@@ -54,7 +54,7 @@ std::string warning_of_ipv6(const NodeConfig& node, const std::string& name,
     // On a host itself, its name may have addresses such as 127.0.1.1 or ::1, which say nothing of what its peers use.
     std::vector<std::string> of_peers = addresses;
     std::erase_if(of_peers, is_loopback);
-    const auto is_ipv6 = [](const std::string& address) { return address.find(':') != std::string::npos; };
+    const auto is_ipv6 = [](const std::string& address) { return address.contains(':'); };
     if (of_peers.empty() || !std::ranges::all_of(of_peers, is_ipv6)) return "";
     const std::uint16_t port = node.bind ? node.bind->port : std::uint16_t{0};
     return "node.bind: the name " + quote(name) + " has only IPv6 addresses, but the node " + quote(node.name) +

@@ -35,7 +35,7 @@ struct ConfigKey {
     AppliedBy applied_by;
     AmongNodes among_nodes;
     KeyValue<Settings> value;
-    ValuePlace ItsPlaces::*place = nullptr;  // Where to note the line of the value, if a rule reports it.
+    ValuePlace ItsPlaces::* place = nullptr;  // Where to note the line of the value, if a rule reports it.
 
     [[nodiscard]] bool is_compared() const { return among_nodes == AmongNodes::compared; }
 };

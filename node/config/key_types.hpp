@@ -62,7 +62,7 @@ Type<Enum> one_of(const std::vector<std::string_view>& words) {
 
 // A value of this type in a member, or in a member of a member: stored(type, &Config::params, &Params::lease).
 template <class T, class Settings, class Part, class... Inner>
-KeyValue<Settings> stored(const Type<T>& type, Part Settings::*part, Inner... inner) {
+KeyValue<Settings> stored(const Type<T>& type, Part Settings::* part, Inner... inner) {
     const auto member = [=](auto& settings) -> auto& { return ((settings.*part).*....*inner); };
     return {
         .read = [=](TableReader& reader, std::string_view key,

@@ -71,7 +71,7 @@ std::optional<std::string> new_majority(const Config& read, const PresentMesh& p
 
 // Votes for that node and votes for a worker would look the same.
 std::optional<std::string> voter_with_id_of_workers(const Config& read, const PresentMesh& present) {
-    if (!read.workers || std::ranges::count(present.voters, protocol::worker_id) == 0) return std::nullopt;
+    if (!read.workers || !std::ranges::contains(present.voters, protocol::worker_id)) return std::nullopt;
     return "the node with the id 65535 still votes, and workers need this id: add [workers] when `bellwether status` "
            "shows that it votes no more";
 }

@@ -27,7 +27,7 @@ std::string cluster_of_state(const std::filesystem::path& folder, const Config& 
     if (!known.cluster.empty()) return known.cluster;
     // Up to 0.14.0 a state did not name its cluster, and `shop.old` is most likely a state of `shop`.
     const std::string name = folder.filename();
-    return name.find(config.cluster) == std::string::npos ? name : config.cluster;
+    return !name.contains(config.cluster) ? name : config.cluster;
 } catch (const ReadError& failure) {
     if (is_failure_of_host(failure.error())) throw;
     return "";  // It belongs to another user, or is no state.

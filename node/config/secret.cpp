@@ -70,7 +70,7 @@ std::optional<std::string> exposure_of(const struct stat& status, uid_t owner) {
 
 // Explains why the file cannot be opened. A wrong owner or mode is a more useful reason than "permission denied".
 std::string hindrance(const std::filesystem::path& file, uid_t owner, int error) {
-    struct stat status {};
+    struct stat status{};
     if (error == EACCES && ::stat(file.c_str(), &status) == 0) {
         if (const auto exposure = exposure_of(status, owner))
             return *exposure + "; only its owner and root can read it";
@@ -84,7 +84,7 @@ std::string hindrance(const std::filesystem::path& file, uid_t owner, int error)
 std::optional<std::string> read(const std::filesystem::path& file, uid_t owner, Content& content) {
     // O_NONBLOCK: opening a pipe must not block.
     const Descriptor opened{::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK)};
-    struct stat status {};
+    struct stat status{};
     if (!opened || ::fstat(opened.get(), &status) != 0) {
         if (is_failure_of_host(errno)) throw ReadError{file, errno};
         return hindrance(file, owner, errno);
@@ -164,7 +164,7 @@ KeyPair require_key_pair_of(const Config& config, const NodeConfig& self, uid_t 
     const std::filesystem::path file = secret_file(config, self);
     KeyPair pair = require_key_pair(file, owner);
     const auto& listed = self.public_keys;
-    if (std::ranges::find(listed, pair.public_key) != listed.end()) return pair;
+    if (std::ranges::contains(listed, pair.public_key)) return pair;
     throw WrongCall{file.string() + ": its public key is " + quote(pair.public_key) + ", which is no public_key of " +
                     self.name + " in " + config.file.string() +
                     ": add it there, or put the secret of one that is there into the file"};

@@ -102,7 +102,7 @@ std::vector<Member> members_of(const Config& config) {
 }
 
 bool votes(const Config& config, const NodeConfig& self) {
-    return self.is_voter() || std::ranges::count(config.present_voters, self.id) > 0;
+    return self.is_voter() || std::ranges::contains(config.present_voters, self.id);
 }
 
 }  // namespace
@@ -120,8 +120,8 @@ HealthCheck check_of(const Config& config, const NodeConfig& self) {
 
 bool serves_workers(const Config& config, const NodeConfig& self) {
     // A node that has left the file may still vote with the id of the workers.
-    const bool is_id_taken = std::ranges::count(config.present_voters, protocol::worker_id) > 0 ||
-                             std::ranges::count(config.departing, protocol::worker_id, &NodeConfig::id) > 0;
+    const bool is_id_taken = std::ranges::contains(config.present_voters, protocol::worker_id) ||
+                             std::ranges::contains(config.departing, protocol::worker_id, &NodeConfig::id);
     return config.workers && self.workers.port != 0 && votes(config, self) && !is_id_taken;
 }
 

@@ -15,7 +15,7 @@ namespace bellwether::node {
 inline std::string objection_to_flag_value(const std::string& text, bool has_variable) {
     constexpr std::array<std::string_view, 14> words{"true", "false",  "yes",     "no", "on", "off", "1",
                                                      "0",    "enable", "disable", "t",  "f",  "y",   "n"};
-    if (std::ranges::find(words, CLI::detail::to_lower(text)) != words.end()) return "";
+    if (std::ranges::contains(words, CLI::detail::to_lower(text))) return "";
     return has_variable ? '"' + text + "\" is neither true nor false" : "takes no value, so leave out \"=" + text + '"';
 }
 

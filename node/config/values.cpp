@@ -50,7 +50,7 @@ std::optional<std::int64_t> ns_of_unit(std::string_view name) {
         {1ns, {"ns", "nsec"}},
     }};
     for (const auto& [length, names] : spellings) {
-        if (std::ranges::find(names, name) != names.end()) return length.count();
+        if (std::ranges::contains(names, name)) return length.count();
     }
     return std::nullopt;
 }

@@ -20,7 +20,7 @@ constexpr const char* is_of_the_voters =
 
 using Names = std::initializer_list<std::string_view>;
 
-bool is_among(std::string_view name, Names names) { return std::ranges::count(names, name) > 0; }
+bool is_among(std::string_view name, Names names) { return std::ranges::contains(names, name); }
 
 // Where a key belongs in this file: only the tables of the host are here.
 std::string home_in_workers_file(std::string_view key) {

@@ -13,7 +13,7 @@ std::string address_of_sender(const zmq::message_t& payload) {
 }
 
 ino_t inode_of(int fd) {
-    struct stat about {};
+    struct stat about{};
     return ::fstat(fd, &about) == 0 ? about.st_ino : 0;
 }
 

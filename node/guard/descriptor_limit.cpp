@@ -77,7 +77,7 @@ int fail_for_now() {
 std::optional<std::size_t> count_own_descriptors() {
     constexpr const char* folder = "/proc/self/fd";
     // Since Linux 6.2 the size is the count. A listing visits each number up to the highest, and ours are high.
-    struct stat about {};
+    struct stat about{};
     if (::stat(folder, &about) == 0 && about.st_size > 0) return static_cast<std::size_t>(about.st_size);
     std::error_code error;
     std::size_t open = 0;

@@ -25,7 +25,7 @@ std::string look_for_file(const HealthCheck& check) {
 std::string go_to_program(const HealthCheck& check) {
     std::string program;
     std::istringstream{check.command} >> program;
-    if (check.directory.empty() || program.find('/') == std::string::npos) return "";
+    if (check.directory.empty() || !program.contains('/')) return "";
     return "[ -e " + shell_word(program) + " ] || [ ! -e " +
            shell_word(std::filesystem::path{check.directory} / program) + " ] || cd -- " + shell_word(check.directory) +
            "; ";

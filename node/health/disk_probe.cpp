@@ -74,7 +74,7 @@ SocketThread::Rest DiskProbe::turn() {
 
 // This costs no write. It does not see a quota, or a disk that is slow.
 bool DiskProbe::looks_bad() const {
-    struct statvfs disk {};
+    struct statvfs disk{};
     if (::statvfs(directory_.c_str(), &disk) != 0) return true;
     const auto blocks = ::geteuid() == 0 ? disk.f_bfree : disk.f_bavail;
     const bool lacks_room = disk.f_blocks != 0 && std::cmp_less(blocks * disk.f_frsize, room_needed);

@@ -66,7 +66,7 @@ LifeNote::LifeNote(const std::filesystem::path& state_directory)
     std::string note(note_size, '\0');
     const ssize_t size = ::pread(file_.get(), note.data(), note.size(), 0);
     note.resize(static_cast<std::size_t>(std::max<ssize_t>(size, 0)));
-    struct stat known {};
+    struct stat known{};
     if (!note.empty() && ::fstat(file_.get(), &known) == 0) {
         last_seen_ms_ = static_cast<std::uint64_t>(known.st_mtim.tv_sec * 1000 + known.st_mtim.tv_nsec / 1'000'000);
     }

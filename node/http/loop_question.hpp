@@ -30,7 +30,7 @@ public:
             end_pauses();
             return error(503, "hangs", "the node does not answer: " + suspect_ + " hangs");
         }
-        const auto pause = waiting_.emplace_back(std::make_shared<HttpPause>());
+        auto pause = waiting_.emplace_back(std::make_shared<HttpPause>());
         if (!asked_at_) {
             asked_at_ = now;
             lock.unlock();

@@ -58,7 +58,7 @@ void add_node(Exposition& to, const Measured& measured) {
 // Workers come and go under new names, so none has a label of its own.
 std::string label_of_host(const protocol::Status& status, const std::string& name) {
     const bool is_node =
-        (name == status.name && !status.is_worker) || std::ranges::count(status.peers, name, &PeerStatus::name) > 0;
+        (name == status.name && !status.is_worker) || std::ranges::contains(status.peers, name, &PeerStatus::name);
     return is_node || name.empty() || !involves_workers(status) ? name : protocol::any_worker;
 }
 

@@ -47,7 +47,7 @@ MHD_Result add_to_query(void* query, MHD_ValueKind /*kind*/, const char* key, co
 // A NUL would cut the text short, and so make it the name of something else.
 std::size_t unescape_unless_nul(void* /*self*/, MHD_Connection* /*connection*/, char* text) {
     const std::string_view escaped{text};
-    return escaped.find("%00") == std::string_view::npos ? MHD_http_unescape(text) : escaped.size();
+    return !escaped.contains("%00") ? MHD_http_unescape(text) : escaped.size();
 }
 
 // Proxies may ask for "http://HOST/PATH". This host counts instead of the header.
@@ -67,7 +67,7 @@ MHD_Result send(MHD_Connection* connection, const HttpReply& reply) {
         (*text)->size(), const_cast<char*>((*text)->data()),
         [](void* sent) { const std::unique_ptr<SharedText> over{static_cast<SharedText*>(sent)}; }, text.get());
     if (response == nullptr) return MHD_NO;
-    (void)text.release();
+    std::ignore = text.release();
     MHD_add_response_header(response, MHD_HTTP_HEADER_CONTENT_TYPE, reply.type.c_str());
     MHD_add_response_header(response, MHD_HTTP_HEADER_CACHE_CONTROL, "no-store");
     MHD_add_response_header(response, "X-Content-Type-Options", "nosniff");

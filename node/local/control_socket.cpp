@@ -141,7 +141,7 @@ void ControlSocket::take_request(std::uint64_t caller, const zmq::message_t& pay
     }
     auto& request = std::get<protocol::ControlRequest>(decoded);
     constexpr std::array<std::string_view, 4> questions{"status", "history", "workers", "runs"};
-    if (std::ranges::count(questions, request.type) == 0) {
+    if (!std::ranges::contains(questions, request.type)) {
         if (const auto objection = objection_to(payload)) {
             return refuse(caller, request.id, "forbidden", objection->text);
         }

@@ -41,7 +41,7 @@ std::filesystem::path socket_in(const std::filesystem::path& directory, std::str
 
 // Also false if we may not look: creating the directory then reports the reason.
 bool is_made(const std::filesystem::path& path) {
-    struct stat status {};
+    struct stat status{};
     return ::stat(path.c_str(), &status) == 0 && S_ISDIR(status.st_mode);
 }
 
@@ -76,7 +76,7 @@ void make_parents(const std::filesystem::path& path, bool for_others) {
 }
 
 struct stat look_at(const std::filesystem::path& path) {
-    struct stat status {};
+    struct stat status{};
     if (lstat(path.c_str(), &status) != 0) fail("cannot look at", path, errno);
     return status;
 }

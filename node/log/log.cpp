@@ -179,7 +179,7 @@ spdlog::logger& logger_for_decisions() {
 spdlog::level::level_enum level_of(const Decision& decision) {
     constexpr std::array faults{Rule::lease_lost,   Rule::deposed,       Rule::clock_broken, Rule::other_mesh,
                                 Rule::stands_aside, Rule::worker_silent, Rule::worker_gone,  Rule::session_silent};
-    const bool is_fault = decision.failure || std::ranges::count(faults, decision.rule) > 0;
+    const bool is_fault = decision.failure || std::ranges::contains(faults, decision.rule);
     if (is_fault && !decision.has_left) return spdlog::level::warn;
     return is_notable(decision.rule) ? spdlog::level::info : spdlog::level::debug;
 }

@@ -106,7 +106,7 @@ std::string_view journal_priority(spdlog::level::level_enum level) {
 
 bool is_read_by_journal(int fd) {
     const char* stream = std::getenv("JOURNAL_STREAM");
-    struct stat file {};
+    struct stat file{};
     return stream != nullptr && ::fstat(fd, &file) == 0 && fmt::format("{}:{}", file.st_dev, file.st_ino) == stream;
 }
 

@@ -100,7 +100,7 @@ void MeshLog::see(const protocol::Status& status) {
     if (status.leaving) return;  // Its peers stop answering it, and that is no fault.
     for (const PeerStatus& peer : status.peers) see_peer(status, peer);
     std::erase_if(peers_,
-                  [&](const auto& each) { return std::ranges::count(status.peers, each.first, &PeerStatus::id) == 0; });
+                  [&](const auto& each) { return !std::ranges::contains(status.peers, each.first, &PeerStatus::id); });
     if (!status.is_worker) see_troubles(status);
     see_own_vote(status);
     see_other_mesh(status);

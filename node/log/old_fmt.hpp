@@ -1,6 +1,6 @@
-// The headers of spdlog wrap their own formats in FMT_STRING, which clang 20 and later cannot compile with a fmt before
-// 11.1. For such a pair, cmake/dependencies.cmake includes this file before each source that uses spdlog. C++20 checks
-// the formats at compile time without that macro, too.
+// The headers of spdlog wrap their own formats in FMT_STRING, which clang cannot compile with a fmt before 11.1.
+// For such a pair, cmake/dependencies.cmake includes this file before each source that uses spdlog. The compiler checks
+// the formats without that macro, too.
 #pragma once
 
 #include <spdlog/common.h>

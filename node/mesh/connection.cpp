@@ -129,7 +129,7 @@ void Connection::keep_deadline(protocol::Time now) {
 void Connection::follow_attempts() {
     const std::optional<Attempt>& present = attempts_.present();
     close_all_but(present ? present->number : 0, attempts_.silent() ? attempts_.silent()->number : 0);
-    while (present && !probe_ && std::ranges::count(lines_, present->number, &Line::number) == 0) open(*present);
+    while (present && !probe_ && !std::ranges::contains(lines_, present->number, &Line::number)) open(*present);
     watch_name();
 }
 

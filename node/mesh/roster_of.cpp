@@ -13,7 +13,7 @@ protocol::Roster roster_of(const Config& config) {
                             .elections = {{protocol::ElectionName{}, config.election}}};
     roster.elections.insert(roster.elections.end(), config.elections.begin(), config.elections.end());
     for (const NodeConfig* node : config.all_nodes()) {
-        const bool votes = node->is_voter() || std::ranges::count(config.present_voters, node->id) > 0;
+        const bool votes = node->is_voter() || std::ranges::contains(config.present_voters, node->id);
         if (!votes || node->id == protocol::worker_id) continue;
         roster.voters.push_back({.id = node->id,
                                  .name = node->name,

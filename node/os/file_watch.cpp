@@ -14,7 +14,7 @@ namespace bellwether::node {
 FileChanges::FileChanges(std::vector<std::filesystem::path> files) : files_{std::move(files)} {}
 
 FileChanges::Stamp FileChanges::stamp_of(const std::filesystem::path& file) {
-    struct stat status {};
+    struct stat status{};
     if (::stat(file.c_str(), &status) != 0) return {};
     return {.inode = status.st_ino,
             .size = status.st_size,

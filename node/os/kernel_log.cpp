@@ -19,7 +19,7 @@ bool was_killed_for_memory(pid_t process, std::string_view name) {
         const ssize_t size = ::read(log.get(), record.data(), record.size());
         if (size < 0 && errno == EPIPE) continue;  // Overwritten by newer ones.
         if (size <= 0) return false;
-        if (std::string_view{record.data(), static_cast<std::size_t>(size)}.find(words) != std::string_view::npos) {
+        if (std::string_view{record.data(), static_cast<std::size_t>(size)}.contains(words)) {
             return true;
         }
     }

@@ -13,8 +13,7 @@ namespace bellwether::node {
 [[nodiscard]] inline std::string path_as_argument(const std::filesystem::path& path) {
     std::string text = (path.string().starts_with('-') ? "./" : "") + path.string();
     const auto is_plain = [](char c) {
-        return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
-               std::string_view{"/._-"}.find(c) != std::string::npos;
+        return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view{"/._-"}.contains(c);
     };
     if (std::ranges::all_of(text, is_plain)) return text;
     std::string word = "'";

@@ -22,7 +22,7 @@ public:
 
     // If the disk cannot tell, the last answer holds. Such a disk is a matter for the probe of the disk.
     [[nodiscard]] Fate look() {
-        struct stat status {};
+        struct stat status{};
         if (::stat(path_.c_str(), &status) == 0) {
             const Identity present{status.st_dev, status.st_ino};
             if (!opened_) opened_ = present;

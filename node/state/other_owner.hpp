@@ -13,7 +13,7 @@ namespace bellwether::node {
 // "; /var/lib/bellwether belongs to the user 0, and this process runs as 997". Checks the directory, or the nearest
 // parent that exists. Empty if it belongs to our user.
 [[nodiscard]] inline std::string other_owner(std::filesystem::path path) {
-    struct stat status {};
+    struct stat status{};
     while (::stat(path.c_str(), &status) != 0) {
         if (!path.has_relative_path()) return "";
         path = path.parent_path();

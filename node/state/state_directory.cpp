@@ -36,7 +36,7 @@ void make_missing(const fs::path& directory) {
 }
 
 void close_to_others(const fs::path& directory) {
-    struct stat status {};
+    struct stat status{};
     if (::stat(directory.c_str(), &status) != 0) throw ReadError{directory, errno};
     if ((status.st_mode & 0077U) == 0) return;
     if (::chmod(directory.c_str(), 0700) != 0)

@@ -97,7 +97,7 @@ void Dialer::follow_rosters() {
 void Dialer::choose_links() {
     std::map<NodeId, const VoterLink*> serving;
     for (const VoterLink& link : links_) {
-        const bool is_wanted = std::ranges::count(places_, link.id(), &RosterVoter::id) > 0;
+        const bool is_wanted = std::ranges::contains(places_, link.id(), &RosterVoter::id);
         if (is_wanted && link.serves(rosters_.mesh())) serving.try_emplace(link.id(), &link);
     }
     for (auto link = links_.begin(); link != links_.end();) {
@@ -139,7 +139,7 @@ Obstacle Dialer::obstacle(NodeId voter) const {
     }
     const auto is_of_keys = [](const Obstacle& obstacle) { return obstacle.fault >= protocol::LinkFault::refuses_key; };
     if (const auto found = std::ranges::find_if(obstacles, is_of_keys); found != obstacles.end()) return *found;
-    if (!obstacles.empty() || std::ranges::count(places_, voter, &RosterVoter::id) == 0) {
+    if (!obstacles.empty() || !std::ranges::contains(places_, voter, &RosterVoter::id)) {
         return obstacles.empty() ? Obstacle{} : obstacles.front();
     }
     return {protocol::LinkFault::other, "has no address for workers",

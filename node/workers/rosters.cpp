@@ -50,7 +50,7 @@ void Rosters::set_mesh(protocol::MeshId mesh) {
 
 // Until a voter of the list has supplied one, any roster is better than none.
 std::vector<const SuppliedRoster*> Rosters::counted() const {
-    const auto is_listed = [&](const auto& entry) { return std::ranges::count(list_, entry.first) > 0; };
+    const auto is_listed = [&](const auto& entry) { return std::ranges::contains(list_, entry.first); };
     const bool takes_all = std::ranges::none_of(supplied_, is_listed);
     std::vector<const SuppliedRoster*> rosters;
     for (const auto& entry : supplied_) {
@@ -88,7 +88,7 @@ std::vector<RosterVoter> Rosters::places() const {
     std::vector<RosterVoter> places;
     for (const RosterVoter& voter : all) {
         for (const std::string& key : voter.public_keys) {
-            if (std::ranges::count(keys[voter.id], key) == 0) keys[voter.id].push_back(key);
+            if (!std::ranges::contains(keys[voter.id], key)) keys[voter.id].push_back(key);
         }
         const auto is_same = [&](const RosterVoter& place) {
             return place.id == voter.id && place.host == voter.host && place.port == voter.port;
@@ -100,7 +100,7 @@ std::vector<RosterVoter> Rosters::places() const {
 }
 
 bool Rosters::is_retired(NodeId voter) const {
-    return followed_.roster && std::ranges::count(supplied_voters(), voter, &RosterVoter::id) == 0;
+    return followed_.roster && !std::ranges::contains(supplied_voters(), voter, &RosterVoter::id);
 }
 
 protocol::Setup Rosters::complete(protocol::Setup of_file) const {

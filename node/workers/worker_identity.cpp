@@ -41,12 +41,7 @@ std::string worker_name(std::string_view named, std::string_view host_name) {
             quote(named), protocol::max_worker_name));
     }
     std::string name{host_name.substr(0, protocol::max_worker_name)};
-    std::ranges::replace_if(
-        name,
-        [](char c) {
-            return !protocol::is_worker_name({&c, 1});
-        },
-        '-');
+    std::ranges::replace_if(name, [](char c) { return !protocol::is_worker_name({&c, 1}); }, '-');
     return is_usable_name(name) ? name : "worker";
 }
 

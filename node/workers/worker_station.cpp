@@ -142,7 +142,7 @@ void WorkerStation::add_to(protocol::Status& status, Time /*now*/) const {
 void WorkerStation::add_connections_to(protocol::Status& status) const {
     status.is_worker = true;  // A brief status lacks all about workers.
     const auto is_gone = [&](NodeId voter) {
-        return std::ranges::count(status.voter_list, voter) == 0 && rosters_.is_retired(voter);
+        return !std::ranges::contains(status.voter_list, voter) && rosters_.is_retired(voter);
     };
     std::erase_if(status.wanted_voters, is_gone);
     std::erase_if(status.peers, [&](const protocol::PeerStatus& peer) { return is_gone(peer.id); });

@@ -68,7 +68,7 @@ std::string LockLimits::admit(const SessionJoin& wish, bool is_declared, const H
     if (!wish.is_of_package || is_declared) return lack_of_sessions(elections, wish, free_sessions);
 
     const bool is_known = elections.contains(wish.election);
-    const bool is_new = !is_known || std::ranges::count(recent_, wish.election) == 0;
+    const bool is_new = !is_known || !std::ranges::contains(recent_, wish.election);
     if (is_new && paid_at_ > host.now + (few_lock_names - 1) * time_for_a_lock_name) {
         return "the locks over HTTP on this host begin at most " + std::to_string(lock_names_a_second) +
                " new names a second, after a burst of " + std::to_string(few_lock_names) + use_few_names;

@@ -19,7 +19,7 @@ namespace {
 void report_news_of(const Life& life, const WorkerHeartbeat& message, Host& host) {
     if (life.is_missed()) host.decide({.rule = Rule::worker_back, .peer = worker_id, .worker = life.name});
     for (const WorkEnd& end : message.ends) {
-        if (!is_failure(ending_of(end)) || std::ranges::count(life.ends, end) > 0) continue;
+        if (!is_failure(ending_of(end)) || std::ranges::contains(life.ends, end)) continue;
         const ElectionView* view =
             find_view(message.list_since == Sent{} ? message.heartbeat : life.peer.last, end.election);
         if (view == nullptr || view->stands != Stands::leading) continue;
@@ -65,7 +65,7 @@ bool Node::has_room_for(Instance worker) const {
     const auto supports_it = [&](const auto& entry) {
         const Peer& peer = entry.second;
         return host_.now < peer.heard_until &&
-               std::ranges::find(peer.last.elections, worker, &ElectionView::supports) != peer.last.elections.end();
+               std::ranges::contains(peer.last.elections, worker, &ElectionView::supports);
     };
     return reception_->lives().size() < host_.setup.max_workers ||
            std::ranges::any_of(host_.liveness.peers(), supports_it);

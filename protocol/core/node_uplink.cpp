@@ -33,7 +33,7 @@ const Uplink::Entry& entry_of(const Election& election, Uplink& uplink) {
 void add_metadata(const std::vector<std::uint8_t>& metadata, WorkerHeartbeat& message) {
     auto& all = message.metadata;
     const bool has_room = all.size() < max_sessions_of_worker;
-    if (!metadata.empty() && has_room && std::ranges::find(all, metadata) == all.end()) all.push_back(metadata);
+    if (!metadata.empty() && has_room && !std::ranges::contains(all, metadata)) all.push_back(metadata);
 }
 
 // Of a set, the worst obstacle of any shard.
@@ -124,7 +124,7 @@ Duration Node::interval_of_worker() const {
 void Node::note_links_of_worker() {
     std::vector<NodeId> links;
     for (const auto& [id, peer] : host_.liveness.peers()) {
-        const bool is_retired = !host_.membership.has(id) && std::ranges::count(peer.last.wanted, id) == 0;
+        const bool is_retired = !host_.membership.has(id) && !std::ranges::contains(peer.last.wanted, id);
         if (host_.is_linked(id) && !is_retired) links.push_back(id);
     }
     if (links == uplink_->links) return;

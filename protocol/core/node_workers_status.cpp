@@ -26,7 +26,7 @@ public:
         const auto [place, is_new] = places_.try_emplace(life, workers_.named.size());
         if (is_new) {
             const Life* heard = host_.reception == nullptr ? nullptr : host_.reception->find(life);
-            const bool is_taken = std::ranges::count(host_.setup.members, name, &Member::name) > 0;
+            const bool is_taken = std::ranges::contains(host_.setup.members, name, &Member::name);
             const bool is_second = is_replaced(heard) || !names_.insert(name).second;
             workers_.named.push_back({.id = next_id(),
                                       .name = is_taken || is_second ? with_suffix(name, life) : name,

@@ -69,7 +69,7 @@ KnownLeader leading_worker(const Host& host, const Others& others, const WorkerR
         }
     }
     if (best.node == nobody || best.token < highest_claim || term_of(best.token) <= given_up) return {};
-    const bool has_namesake = std::ranges::count(host.setup.members, best.worker, &Member::name) > 0;
+    const bool has_namesake = std::ranges::contains(host.setup.members, best.worker, &Member::name);
     if (has_namesake) best.worker = with_suffix(best.worker, best.life);
     return host.means_workers(worker_id) ? best : KnownLeader{};
 }

@@ -58,7 +58,7 @@ void Election::tell_of_wait() {
     const std::vector<SessionId> told = tell_wait_causes(context(), sessions_, is_drained(), is_led_elsewhere);
     for (const SessionId session : ignorant) {
         // The session has just been told another cause of its wait, so "resumed" would mislead it.
-        if (std::ranges::count(told, session) > 0) continue;
+        if (std::ranges::contains(told, session)) continue;
         const auto shard = split_shard_name(name_, own_count());
         const auto is_alone = [](const auto& other) { return other.second.view.remarks.paused == Paused::yes; };
         const bool is_of_set =

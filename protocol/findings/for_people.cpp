@@ -38,7 +38,7 @@ Findings with_each_fault_once(Findings found) {
 // A consequence that names no election concerns the whole host.
 bool follows_from(const Finding& effect, const Finding& cause) {
     if (cause.code == "host_silent") return effect.code == "link_down" && effect.host == cause.host;
-    const auto is_stopped = [&](const ElectionName& name) { return std::ranges::count(cause.stops, name) > 0; };
+    const auto is_stopped = [&](const ElectionName& name) { return std::ranges::contains(cause.stops, name); };
     // Failed runs follow only from work that fails. Such work also explains why its own elections have no leader.
     const bool is_of_work = cause.code == "job_failed";
     const bool may_follow = effect.gist.empty() ? effect.may_follow && is_of_work == (effect.code == "job_failed")

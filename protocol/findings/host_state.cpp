@@ -50,7 +50,7 @@ Remark state_of(const PeerStatus& node, const Status& status, const std::vector<
     if (node.other_mesh) return {"other mesh", Tone::bad};
     if (node.rival_list) return {"rival", Tone::bad};
     if (node.is_too_old()) return {"too old", Tone::bad};
-    if (std::ranges::count(status.waking_waits_for, node.id) > 0) return {not_known_yet};
+    if (std::ranges::contains(status.waking_waits_for, node.id)) return {not_known_yet};
     if (!is_present(node, status))
         return {node.incarnation == Incarnation{} ? "never heard" : node.leaving ? "left" : "silent", Tone::bad};
     if (node.leaving) return {"leaves", Tone::risk};
@@ -58,7 +58,7 @@ Remark state_of(const PeerStatus& node, const Status& status, const std::vector<
     if (node.unfit) return {"fails check", Tone::risk};
     if (node.voter && !node.votes) return {"starts", Tone::risk};
     if (node.voter || (status.is_worker && node.id == status.self)) return {"up"};
-    return std::ranges::count(wanted_voters, node.name) > 0 ? Remark{"joins", Tone::risk} : Remark{"observes"};
+    return std::ranges::contains(wanted_voters, node.name) ? Remark{"joins", Tone::risk} : Remark{"observes"};
 }
 
 Remark hearing_of(const PeerStatus& node, const Status& status) {

@@ -40,9 +40,9 @@ struct JobVoters {
 JobVoters job_voters(const Status& status) {
     JobVoters found;
     const auto add = [&](const std::string& name, const SelfReport& report, std::uint64_t unix_s) {
-        if (std::ranges::count(report.troubles, "disk_full", &Trouble::code) > 0) {
+        if (std::ranges::contains(report.troubles, "disk_full", &Trouble::code)) {
             found.troubles.push_back("the disk of " + name + " is full");
-        } else if (std::ranges::count(report.troubles, "disk_fails", &Trouble::code) > 0) {
+        } else if (std::ranges::contains(report.troubles, "disk_fails", &Trouble::code)) {
             found.troubles.push_back("the disk of " + name + " cannot be written");
         } else {
             found.writers.push_back({name, unix_s == 0 ? status.unix_s : unix_s});  // 0 until a peer has answered.

@@ -118,7 +118,7 @@ Finding misspelt_name(const NamedWorks::value_type& wrong, const NamedWorks::val
 // The usual remedies would start the work once more.
 void correct_for(const Finding& slip, Findings& found) {
     const auto follows = [&](const Finding& each) {
-        return !each.elections.empty() && std::ranges::count(slip.elections, each.elections.front()) > 0;
+        return !each.elections.empty() && std::ranges::contains(slip.elections, each.elections.front());
     };
     std::erase_if(found, [&](const Finding& each) { return each.code == "job_on_one_host" && follows(each); });
     for (Finding& each : found) {

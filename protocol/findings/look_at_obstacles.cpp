@@ -63,10 +63,10 @@ Finding failing_work(const Status& status, const WorkerObstacle& obstacle) {
     Finding finding{"job_failed", quoted_work(obstacle.work) + " fails on " + the_workers(obstacle.workers),
                     "the output of the work on " + hosts + " says why; if that is a new release, take it back"};
     finding.elections = elections_of(status, obstacle.work);
-    const auto is_failing = [&](const std::string& host) { return std::ranges::count(obstacle.workers, host) > 0; };
+    const auto is_failing = [&](const std::string& host) { return std::ranges::contains(obstacle.workers, host); };
     std::vector<const Loss*> losses;
     for (const Loss& loss : status.losses) {
-        const bool is_of_work = !loss.elections.empty() && std::ranges::count(finding.elections, loss.elections[0]) > 0;
+        const bool is_of_work = !loss.elections.empty() && std::ranges::contains(finding.elections, loss.elections[0]);
         if (loss.kind == LossKind::job_failed && is_of_work) losses.push_back(&loss);
     }
     if (losses.size() != 1) return finding;

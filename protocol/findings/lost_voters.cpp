@@ -12,7 +12,7 @@ struct FileOfHost {
     std::string host;
     std::vector<NodeId> voters;
 
-    [[nodiscard]] bool has(NodeId node) const { return std::ranges::count(voters, node) > 0; }
+    [[nodiscard]] bool has(NodeId node) const { return std::ranges::contains(voters, node); }
 };
 
 // The file of a worker has no say in the list.
@@ -31,7 +31,7 @@ bool seems_to_run(const Status& status, const PeerStatus& peer) {
     if (status.hears(peer) && !peer.leaving && !peer.is_silent && peer.hindrance.empty()) return true;
     return peer.is_heard_elsewhere && std::ranges::any_of(status.peers, [&](const PeerStatus& other) {
                return status.hears(other) && other.acknowledges(peer.id) &&
-                      std::ranges::count(other.wanted_voters, peer.id) > 0;
+                      std::ranges::contains(other.wanted_voters, peer.id);
            });
 }
 

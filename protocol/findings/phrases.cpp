@@ -8,7 +8,7 @@
 namespace bellwether::protocol {
 
 std::string quoted_work(const std::string& label) {
-    const bool is_name = label.find(' ') == std::string::npos;
+    const bool is_name = !label.contains(' ');
     return is_name ? '"' + label + '"' : label;
 }
 
@@ -25,7 +25,7 @@ std::string quoted_work(const Status& status, const std::vector<ElectionName>& n
 
 std::string with_detail(const std::string& sentence, const std::string& detail) {
     if (detail.empty()) return sentence;
-    return sentence + (sentence.find(": ") == std::string::npos ? ": " : "; ") + detail;
+    return sentence + (!sentence.contains(": ") ? ": " : "; ") + detail;
 }
 
 std::string without_colon(const std::string& detail) {

@@ -49,7 +49,7 @@ std::string why_worker_is_not_ready(const Status& status) {
 // 24.12. A restart of the next voter could take the majority from that work.
 std::string why_it_withholds(const Status& status, NodeId voter) {
     for (const ElectionStatus& election : status.elections) {
-        if (std::ranges::count(election.withholding, voter) == 0) continue;
+        if (!std::ranges::contains(election.withholding, voter)) continue;
         return "it cannot support the paused " + election.name.str() + ", which still runs on " +
                status.name_of(election.leader) + ": stop no other voter until that has ended or is resumed";
     }
@@ -63,7 +63,7 @@ std::string why_it_still_joins(const Status& status) {
     std::vector<std::string> lost;
     for (const PeerStatus& peer : status.peers) {
         const bool is_down = !status.hears(peer) || peer.is_silent;
-        if (peer.voter && is_down && std::ranges::count(status.wanted_voters, peer.id) == 0) lost.push_back(peer.name);
+        if (peer.voter && is_down && !std::ranges::contains(status.wanted_voters, peer.id)) lost.push_back(peer.name);
     }
     return lost.empty() ? "" : "the change of the voters has not removed " + joined(lost) + " yet";
 }

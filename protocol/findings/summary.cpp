@@ -175,11 +175,11 @@ Remark state_by(const Summary& summary, bool is_of_worker) {
 std::string Summary::facts() const {
     if (work.empty()) return hosts;
     // A comma would tie the hosts to the last part.
-    return work + (work.find(';') == std::string::npos ? ", " : "; ") + hosts;
+    return work + (!work.contains(';') ? ", " : "; ") + hosts;
 }
 
 bool Summary::is_in_doubt() const {
-    return severity == Severity::info && (is_waking || std::ranges::count(findings, "host_silent", &Finding::code) > 0);
+    return severity == Severity::info && (is_waking || std::ranges::contains(findings, "host_silent", &Finding::code));
 }
 
 Summary summary_of(const Status& best, const std::vector<const Status*>& others, const MeshForecast* forecast) {

@@ -24,7 +24,7 @@ Sides sides_of(const Status& status) {
     Sides sides{.own = {status.name}, .other = {}};
     const std::vector<NodeId>& first = status.stands_aside_for;
     for (const PeerStatus& peer : status.peers) {
-        if (first.empty() ? peer.other_mesh : std::ranges::count(first, peer.id) > 0) {
+        if (first.empty() ? peer.other_mesh : std::ranges::contains(first, peer.id)) {
             sides.other.push_back(peer.name);
         } else if (peer.other_mesh || status.hears(peer) || (peer.voter && !first.empty())) {
             sides.own.push_back(peer.name);

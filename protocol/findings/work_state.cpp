@@ -110,7 +110,7 @@ std::string shares_text(const std::vector<std::string>& owners, const std::vecto
     }
     for (const auto& [host, share] : shares)
         text += (text.empty() ? "" : ", ") + host + " has " + std::to_string(share);
-    std::erase_if(unowned, [&](std::size_t shard) { return std::ranges::count(paused, shard) > 0; });
+    std::erase_if(unowned, [&](std::size_t shard) { return std::ranges::contains(paused, shard); });
     if (!paused.empty()) text += "; " + shard_numbers(paused) + " paused";
     return unowned.empty() ? text : text + "; no owner for " + shard_numbers(unowned);
 }

@@ -85,7 +85,7 @@ std::vector<ChangePlaces> places_of_events(const std::vector<Change>& changes) {
     return events;
 }
 
-std::string hosts_among(const std::vector<Change>& changes, std::string Change::*role) {
+std::string hosts_among(const std::vector<Change>& changes, std::string Change::* role) {
     std::set<std::string> names;
     for (const Change& change : changes) names.insert(change.*role);
     names.erase("");

@@ -67,7 +67,7 @@ std::optional<Hindrance> Past::objection_to(const Slot& slot, const Setup& setup
     if (newest == nullptr) return final_refusal("not_known", "no run of this job is on record: check its name");
     Records calls = records;
     std::erase_if(calls, [&](const Record* call) { return call->is_declaration() || !call->slot.collides_with(slot); });
-    const bool was_called = std::ranges::count(calls, slot, &Record::slot) > 0;
+    const bool was_called = std::ranges::contains(calls, slot, &Record::slot);
     // A run of another length may have kept this slot from running, and may have done its work.
     const bool ignores_other_lengths = was_called && doubt == Doubt::accepts;
     std::erase_if(calls, [&](const Record* call) {

@@ -100,9 +100,8 @@ RunList list_runs(const JobStatus& job, const Past& past, const Setup& setup) {
         const bool is_last = i + 1 == called || rows[i + 1].slot.begin > past.now;
         add_gap(rows, slot, is_last ? present : Slot{rows[i + 1].slot}, past, known_since);
     }
-    std::ranges::stable_sort(rows, std::greater<>{}, [](const ListedRun& row) {
-        return std::tuple{row.slot.name(), row.round};
-    });
+    std::ranges::stable_sort(rows, std::greater<>{},
+                             [](const ListedRun& row) { return std::tuple{row.slot.name(), row.round}; });
     if (rows.size() > max_listed_runs) rows.resize(max_listed_runs);
     return {job.election, std::move(rows), job.is_uncertain};
 }

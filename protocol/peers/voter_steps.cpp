@@ -26,7 +26,7 @@ std::uint64_t first_generation(Term term) { return term.value * 1000; }
 std::optional<std::vector<NodeId>> next_voters(const VoterStep& step) {
     if (step.present.size() > step.wanted.size()) {
         for (const NodeId node : without(step.present, step.wanted)) {
-            const std::vector<NodeId> next = without(step.present, {node});
+            std::vector<NodeId> next = without(step.present, {node});
             if (step.may_go(node) && step.is_backed(next)) return next;
         }
     }

@@ -87,8 +87,8 @@ public:
         const auto worker = workers_.find(election.leader);
         const KnownVoter* leader = find(election.leader);
         const auto supports = [&](const KnownVoter& voter) {
-            if (voter.id == dead.id || std::ranges::count(election.withholding, voter.id) > 0) return false;
-            if (worker != workers_.end()) return std::ranges::count(worker->second, voter.id) > 0;
+            if (voter.id == dead.id || std::ranges::contains(election.withholding, voter.id)) return false;
+            if (worker != workers_.end()) return std::ranges::contains(worker->second, voter.id);
             return leader != nullptr && (voter.id == leader->id || counts_on(*leader, voter));
         };
         return election.withholding.empty() ||
@@ -101,8 +101,8 @@ private:
         if (worker.silent_for > Duration{}) return {};
         std::vector<NodeId> reached = serving_voters(status_);
         std::erase_if(reached, [&](NodeId voter) {
-            const bool is_missed = std::ranges::count(worker.misses, voter) > 0 ||
-                                   std::ranges::count(worker.unreached, voter) > 0 ||
+            const bool is_missed = std::ranges::contains(worker.misses, voter) ||
+                                   std::ranges::contains(worker.unreached, voter) ||
                                    (worker.is_awaited && voter == status_.self);
             return is_missed || !find(voter)->votes || !can_vote_for(*find(voter), {.id = worker.id});
         });

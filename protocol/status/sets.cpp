@@ -69,7 +69,7 @@ std::string label_with_numbers(const Status& status, const std::vector<ElectionN
     std::vector<std::size_t> numbers;
     for (const ElectionStatus& election : status.elections) {
         const bool is_of_set = set != nullptr && election.set == set->name.view();
-        if (is_of_set && std::ranges::count(names, election.name) > 0) numbers.push_back(election.shard);
+        if (is_of_set && std::ranges::contains(names, election.name)) numbers.push_back(election.shard);
     }
     if (set == nullptr || numbers.size() != names.size() || numbers.size() >= set->shards)
         return status.label_of(names);

@@ -9,7 +9,7 @@ namespace bellwether::protocol {
 namespace {
 
 bool is_node(const Status& status, NodeId id) {
-    return (id == status.self && !status.is_worker) || std::ranges::count(status.peers, id, &PeerStatus::id) > 0;
+    return (id == status.self && !status.is_worker) || std::ranges::contains(status.peers, id, &PeerStatus::id);
 }
 
 }  // namespace

@@ -136,9 +136,8 @@ void read_table(MsgpackReader& in, ElectionName& name, ElectionSettings& table) 
         table.timeout_follows_grace = in.boolean();
         table.required = in.boolean();
         table.overdue_after = read_duration(in, {}, longest_overdue);
-        in.list(priorities, max_nodes, [&](auto& of_node) {
-            in.array([&] { of_node = {read_voter_id(in), read_priority(in)}; });
-        });
+        in.list(priorities, max_nodes,
+                [&](auto& of_node) { in.array([&] { of_node = {read_voter_id(in), read_priority(in)}; }); });
     });
     table.priorities = {priorities.begin(), priorities.end()};
 }

@@ -58,7 +58,7 @@ private:
                 has_sound_work_[owner] = true;
             is_any_work_sound_ |= shards_[shard].is_trial && !has_failed(shard);  // It is between two owners.
         }
-        is_any_work_sound_ |= std::ranges::count(has_sound_work_, true) > 0;
+        is_any_work_sound_ |= std::ranges::contains(has_sound_work_, true);
     }
 
     // Only workers with the best one get a shard that is free. One that has failed waits for a worker that shows, by

@@ -40,7 +40,7 @@ void start(const Config& config, const node::NodeConfig& self) {
     state.largest_promise = config.params.lease;
     if (self.is_voter()) state.membership = protocol::single_list(setup.voters());
     const protocol::Time now{std::chrono::seconds{1}};
-    protocol::StateMachine machine{std::move(setup), std::move(state), now};
+    protocol::StateMachine machine{setup, state, now};
     const protocol::Codec codec{config.cluster};
     for (const protocol::Action& action : machine.step(now, protocol::Deadline{})) {
         const auto* publish = std::get_if<protocol::Publish>(&action);

@@ -54,7 +54,7 @@ public:
     // All that has come, once it has these words or the server has closed the connection.
     const std::string& read_until(std::string_view words) {
         std::array<char, 4096> block{};
-        while (heard_.find(words) == std::string::npos) {
+        while (!heard_.contains(words)) {
             const ssize_t got = ::read(socket_.get(), block.data(), block.size());
             if (got < 0 && errno == EINTR) continue;
             if (got <= 0) break;

@@ -27,9 +27,9 @@ Setup Scene::make_setup(Steering& choices) {
     Setup setup;
     setup.cluster = "mesh";
     setup.self = {static_cast<std::uint16_t>(1 + shape % nodes)};
-    for (std::uint16_t id = 1; id <= nodes; ++id) {
+    for (std::size_t id = 1; id <= nodes; ++id) {
         Member member;
-        member.id = {id};
+        member.id = {static_cast<std::uint16_t>(id)};
         member.name = "n" + std::to_string(id);
         member.priority = {static_cast<std::uint16_t>(10 * id)};
         member.metadata = metadata;

@@ -36,7 +36,7 @@ public:
 
     [[nodiscard]] std::string said() const { return content_of(output_); }
     [[nodiscard]] bool has_said(const std::string& word) const {
-        const bool has = eventually([&] { return said().find(word) != std::string::npos; }, patience);
+        const bool has = eventually([&] { return said().contains(word); }, patience);
         EXPECT_TRUE(has) << "not " << word << " but " << said();
         return has;
     }

@@ -13,7 +13,7 @@ namespace bellwether::tests {
 class SignalStorm {
 public:
     SignalStorm() {
-        struct sigaction action {};
+        struct sigaction action{};
         action.sa_handler = [](int) {};
         ::sigaction(SIGURG, &action, &before_);
         sigevent event{};
@@ -32,7 +32,7 @@ public:
     }
 
 private:
-    struct sigaction before_ {};
+    struct sigaction before_{};
     timer_t timer_{};
 };
 

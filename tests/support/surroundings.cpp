@@ -34,13 +34,13 @@ bool is_short_and_plain(std::string_view path) {
 }
 
 bool others_may_enter(const std::filesystem::path& directory) {
-    struct stat found {};
+    struct stat found{};
     if (::stat(directory.c_str(), &found) != 0 || (found.st_mode & S_IXOTH) == 0) return false;
     return !directory.has_relative_path() || others_may_enter(directory.parent_path());
 }
 
 bool allows_programs(const std::filesystem::path& directory) {
-    struct statvfs mounted {};
+    struct statvfs mounted{};
     return ::statvfs(directory.c_str(), &mounted) == 0 && (mounted.f_flag & ST_NOEXEC) == 0;
 }
 

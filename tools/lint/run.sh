@@ -22,7 +22,7 @@ sources() {
 
 lint_layout() { /usr/bin/python3 -B tools/lint/layout.py; }
 lint_manual() { /usr/bin/python3 -B tools/lint/manual.py; }
-lint_format() { sources -name '*.[ch]pp' | xargs -0 clang-format-16 --dry-run --Werror; }
+lint_format() { sources -name '*.[ch]pp' | xargs -0 clang-format-22 --dry-run --Werror; }
 lint_shell() {
     sources -name '*.sh' -o -path ./.ci/run -o -name preinst -o -name postinst -o -name prerm -o -name postrm |
         xargs -0 shellcheck --external-sources

@@ -82,7 +82,7 @@ def joined_calls(build: Path, commands: dict[Path, tuple[str, ...]], chosen: set
 
 
 def passes(arguments: list[str]) -> bool:
-    done = subprocess.run(["clang-tidy-16", "--quiet", *arguments], capture_output=True, text=True, check=False)
+    done = subprocess.run(["clang-tidy-22", "--quiet", *arguments], capture_output=True, text=True, check=False)
     if done.returncode != 0:
         print(done.stdout or done.stderr, flush=True)
     return done.returncode == 0

@@ -188,7 +188,7 @@ int main(int argc, char** argv) {
         std::cout << bellwether::node::fitted_help(help.str());
         return status == 0 ? 0 : 2;
     }
-    struct sigaction action {};
+    struct sigaction action{};
     action.sa_handler = ask_to_stop;
     sigaction(SIGINT, &action, nullptr);
     sigaction(SIGTERM, &action, nullptr);

@@ -127,7 +127,7 @@ void add_takeovers(ElectionReport& report, const History& history) {
     for (const Mark& mark : history.marks()) {
         if (!mark.silences()) continue;
         ++report.silenced;
-        if (std::ranges::count(report.faults, mark) == 0) continue;
+        if (!std::ranges::contains(report.faults, mark)) continue;
         const auto gap = std::ranges::find_if(report.gaps, [&](const Gap& each) { return each.cause == mark; });
         if (gap == report.gaps.end()) {
             report.unanswered.push_back(mark);
@@ -158,7 +158,7 @@ Report make_report(const History& history) {
     Report whole;
     for (auto& [election, report] : reports) {
         report.election = election;
-        report.has_unheard_leader = std::ranges::count(history.unheard(), election, &Told::election) > 0;
+        report.has_unheard_leader = std::ranges::contains(history.unheard(), election, &Told::election);
         add_gaps_and_faults(report, history);
         add_overlaps(report);
         add_token_faults(report);

@@ -21,7 +21,7 @@ namespace {
 fs::path mount_point() {
     std::ifstream mounts{"/proc/self/mountinfo"};
     for (std::string line; std::getline(mounts, line);) {
-        if (line.find(" - cgroup2 ") == std::string::npos) continue;
+        if (!line.contains(" - cgroup2 ")) continue;
         std::istringstream words{line};
         std::string word;
         for (int i = 0; i < 5; ++i) words >> word;

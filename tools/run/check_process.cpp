@@ -46,10 +46,10 @@ void hide_check(const std::string& check, std::span<char*> arguments) {
         }
         before = word;
     }
-    if (check.find("pgrep") == std::string::npos || check.find('[') != std::string::npos) return;
+    if (!check.contains("pgrep") || check.contains('[')) return;
     std::ifstream parent{"/proc/" + std::to_string(::getppid()) + "/cmdline"};
     for (std::string word; std::getline(parent, word, '\0');) {
-        if (word.find(check) == std::string::npos) continue;
+        if (!word.contains(check)) continue;
         return say(
             "warning: the program that started `run` has the check among its arguments, where pgrep -f finds it: "
             "write the pattern as in [n]ginx");

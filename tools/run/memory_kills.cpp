@@ -15,8 +15,7 @@ std::uint64_t MemoryKills::count() {
         const std::string path = line.substr(line.find(':', line.find(':') + 1) + 1);
         std::ifstream events;
         if (line.starts_with("0::")) events.open("/sys/fs/cgroup" + path + "/memory.events");
-        if (line.find(":memory:") != std::string::npos)
-            events.open("/sys/fs/cgroup/memory" + path + "/memory.oom_control");
+        if (line.contains(":memory:")) events.open("/sys/fs/cgroup/memory" + path + "/memory.oom_control");
         std::uint64_t count = 0;
         for (std::string key; events >> key >> count;) {
             if (key == "oom_kill") return count;

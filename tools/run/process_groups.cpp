@@ -62,7 +62,7 @@ bool is_hidden(pid_t process) {
 // A group has the number of the process that made it. If that has ended, only the group of `run` is known to be
 // foreign.
 bool is_of_strangers(pid_t group, const std::vector<pid_t>& family) {
-    if (std::ranges::find(family, group) != family.end()) return false;
+    if (std::ranges::contains(family, group)) return false;
     return ::getpgid(group) >= 0 || group == ::getpgid(::getppid());
 }
 

@@ -24,7 +24,7 @@ namespace bellwether::run {
 namespace {
 
 int status_of(const std::string& path) {
-    struct stat status {};
+    struct stat status{};
     if (::stat(path.c_str(), &status) != 0) return exit_not_found;
     const bool executable = S_ISREG(status.st_mode) && ::access(path.c_str(), X_OK) == 0;
     return executable ? 0 : exit_cannot_execute;
@@ -32,7 +32,7 @@ int status_of(const std::string& path) {
 
 // Where execvp() looks, in its order.
 std::vector<std::string> paths_of(const std::string& command) {
-    if (command.find('/') != std::string::npos) return {command};
+    if (command.contains('/')) return {command};
     const char* path = std::getenv("PATH");
     std::vector<std::string> paths;
     std::istringstream folders{path == nullptr ? "/usr/bin:/bin" : path};

@@ -37,7 +37,7 @@ sigset_t messages_for_the_command() {
 // As nohup leaves SIGHUP, and a script SIGINT and SIGQUIT for what it starts in the background. The command inherits
 // that, but may set a handler.
 bool is_ignored(int signal) {
-    struct sigaction action {};
+    struct sigaction action{};
     return ::sigaction(signal, nullptr, &action) == 0 && action.sa_handler == SIG_IGN;
 }
 

@@ -33,7 +33,7 @@ private:
 }  // namespace
 
 Terminal::Terminal() : terminal_{::open("/dev/tty", O_RDONLY | O_CLOEXEC | O_NOCTTY)} {
-    struct stat output {};
+    struct stat output{};
     // The reader of a pipe may be a pager, which belongs to the same job and needs the terminal itself.
     const bool in_a_pipeline = ::fstat(STDOUT_FILENO, &output) == 0 && S_ISFIFO(output.st_mode);
     is_interactive_ = !in_a_pipeline && ::isatty(STDIN_FILENO) != 0;

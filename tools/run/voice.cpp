@@ -35,8 +35,8 @@ std::size_t write_briefly(std::string_view text) {
     event.sigev_signo = SIGCHLD;
     timer_t timer{};
     const bool has_timer = ::timer_create(CLOCK_MONOTONIC, &event, &timer) == 0;
-    struct sigaction interrupt {};
-    struct sigaction before {};
+    struct sigaction interrupt{};
+    struct sigaction before{};
     interrupt.sa_handler = [](int) {};
     ::sigaction(SIGCHLD, &interrupt, &before);
     const timespec moment{.tv_sec = 0, .tv_nsec = 2'000'000};

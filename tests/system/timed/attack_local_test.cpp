@@ -120,7 +120,7 @@ TEST_F(OtherUsersInRealTime, ThatMayWatchCommandNothing) {
     EXPECT_EQ(refused(), commands.size());
     // Told once: whoever is refused again and again must not fill the log.
     const std::string words = "user 65534 may only watch";
-    ASSERT_TRUE(eventually([&] { return content_of(mesh->log("alpha")).find(words) != std::string::npos; }));
+    ASSERT_TRUE(eventually([&] { return content_of(mesh->log("alpha")).contains(words); }));
     const std::string log = content_of(mesh->log("alpha"));
     EXPECT_EQ(log.find(words), log.rfind(words));
     steady->expect_kept();

@@ -41,7 +41,7 @@ protected:
         std::vector<std::string> found;
         for (const auto& entry : fs::directory_iterator{"/proc"}) {
             const std::string line = content_of(entry.path() / "cmdline");
-            if (line.find(directory_.path().string()) != std::string::npos) found.push_back(line);
+            if (line.contains(directory_.path().string())) found.push_back(line);
         }
         return found;
     }

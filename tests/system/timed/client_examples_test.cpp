@@ -74,7 +74,7 @@ protected:
         return false;
     }
     bool await_output(const std::string& text) const {
-        return await([&] { return content_of(output_).find(text) != std::string::npos; });
+        return await([&] { return content_of(output_).contains(text); });
     }
 
     TemporaryDirectory directory_;
@@ -131,7 +131,7 @@ TEST_F(ClientExampleInRealTime, TheWriteOfAPausedExLeaderIsRefusedByItsToken) {
     ASSERT_TRUE(await([&] { return !content_of(pid_file).empty(); }));
     const pid_t shell = std::stoi(content_of(pid_file));
     const fs::path state = "/proc/" + std::to_string(shell) + "/status";
-    ASSERT_TRUE(await([&] { return content_of(state).find("(stopped)") != std::string::npos; }));
+    ASSERT_TRUE(await([&] { return content_of(state).contains("(stopped)"); }));
 
     const auto next = start(Installation::get().program("worker"), {other_run_dir_, "work", python, counter, counter_});
     ASSERT_TRUE(other_.await<session::Campaign>());

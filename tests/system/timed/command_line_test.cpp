@@ -76,7 +76,7 @@ TEST_F(CommandLineInRealTime, InterruptingAWatchEndsItWith130) {
         ChildProcess watch{{.program = bellwether(),
                             .arguments = {"watch", "--json", "--run-dir", mesh().run_dir("alpha")},
                             .output = output}};
-        ASSERT_TRUE(eventually([&] { return content_of(output).find('\n') != std::string::npos; }, patience));
+        ASSERT_TRUE(eventually([&] { return content_of(output).contains('\n'); }, patience));
         watch.send(signal);
         EXPECT_EQ(watch.await_end(), 130);
         // No line is cut in two.

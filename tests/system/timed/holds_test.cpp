@@ -140,7 +140,7 @@ TEST_F(Checked, ACheckThatHangsOnAllHostsMovesNoLeaderAndEndsWithTheDaemon) {
     mesh.expect_only(first, begin);
     for (const std::string& node : mesh.names()) EXPECT_EQ(mesh.terminate(node), 0);
     const auto is_left = [](const std::string& pid) {
-        return content_of("/proc/" + pid + "/cmdline").find("sleep") != std::string::npos;
+        return content_of("/proc/" + pid + "/cmdline").contains("sleep");
     };
     EXPECT_TRUE(eventually([&] {
         const auto all = lines_of(content_of(pids));

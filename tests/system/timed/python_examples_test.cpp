@@ -58,7 +58,7 @@ TEST_F(PythonExamplesInRealTime, TheSubscriberOfTheAnnouncementsPageHearsWhoLead
     const Launch launch = python_with(mesh, python_of("announcements.md", mesh, "charlie"));
     ChildProcess subscriber{launch};
     const auto has_said = [&](const std::string& word) {
-        return eventually([&] { return content_of(launch.output).find(word) != std::string::npos; }, patience);
+        return eventually([&] { return content_of(launch.output).contains(word); }, patience);
     };
     EXPECT_TRUE(has_said("alpha")) << content_of(launch.output);
     mesh.kill("alpha");

@@ -30,7 +30,7 @@ constexpr Token second_token{2001};
 
 bool is_alive(pid_t pid) {
     const std::string status = content_of("/proc/" + std::to_string(pid) + "/status");
-    return !status.empty() && status.find("\nState:\tZ") == std::string::npos;
+    return !status.empty() && !status.contains("\nState:\tZ");
 }
 
 class RunInRealTime : public ::testing::Test {
@@ -283,7 +283,7 @@ TEST_F(RunInRealTime, WithRestartItWaitsForADaemonThatIsNotThereYet) {
     std::filesystem::remove_all(run_dir_);
     std::filesystem::create_directory(run_dir_);
     start({"--restart"}, {"sh", "-c", "echo $BELLWETHER_TOKEN; exec sleep 1000"});
-    ASSERT_TRUE(eventually([&] { return content_of(errors_).find("; waiting\n") != std::string::npos; }, patience));
+    ASSERT_TRUE(eventually([&] { return content_of(errors_).contains("; waiting\n"); }, patience));
     node_.emplace(run_dir_);
     grant(first_token, 1h);
     EXPECT_EQ(await_lines(1).front(), "1001");
@@ -301,8 +301,8 @@ TEST_F(RunInRealTime, SaysSoWhenTheDaemonMayNotKillTheCommand) {
     ASSERT_TRUE(command);
     EXPECT_EQ(content_of(errors_).find("cannot kill"), std::string::npos);
     node_->say(session::HeldProcess{.pid = command->pid, .killable = false});
-    EXPECT_TRUE(eventually(
-        [&] { return content_of(errors_).find("the daemon cannot kill the command") != std::string::npos; }, patience));
+    EXPECT_TRUE(
+        eventually([&] { return content_of(errors_).contains("the daemon cannot kill the command"); }, patience));
 }
 
 TEST_F(RunInRealTime, RestartedWithANewGuardianItMeetsSignalsAsBefore) {

@@ -150,7 +150,7 @@ protected:
     }
 
     [[nodiscard]] bool is_stopped() const {
-        return content_of("/proc/" + std::to_string(process.pid()) + "/stat").find(") T ") != std::string::npos;
+        return content_of("/proc/" + std::to_string(process.pid()) + "/stat").contains(") T ");
     }
 
     ChildProcess process{{.program = "/bin/sleep", .arguments = {"1000"}}};

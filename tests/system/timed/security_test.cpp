@@ -140,7 +140,7 @@ public:
     // One start since the beginning and no end, and its token is the one that every node still knows.
     void expect_one_start() const {
         const std::vector<std::string> lines = lines_of(content_of(journal()));
-        ASSERT_EQ(lines.size(), 1U) << (content_of(journal()).find("taken") == std::string::npos ? "" : "UNSAFE\n")
+        ASSERT_EQ(lines.size(), 1U) << (!content_of(journal()).contains("taken") ? "" : "UNSAFE\n")
                                     << content_of(journal());
         std::istringstream words{lines.front()};
         std::string word;

@@ -117,9 +117,8 @@ TEST_F(SessionIdentityInRealTime, AProcessThatTheDaemonCannotSeeLivesByWhatItSay
     ASSERT_TRUE(next.has_said("joined"));
 
     // It says that it is alive, and keeps what it was granted.
-    EXPECT_FALSE(
-        eventually([&] { return next.granted().has_value() || unseen.said().find("lost") != std::string::npos; },
-                   session_timeout + 300ms));
+    EXPECT_FALSE(eventually([&] { return next.granted().has_value() || unseen.said().contains("lost"); },
+                            session_timeout + 300ms));
 
     // Its last word was no older than a second.
     EXPECT_GT(from_death_to_grant(unseen, first, next), session_timeout - 1200ms) << "nobody could have known of it";

@@ -87,7 +87,7 @@ TEST_F(WatchExecInRealTime, StopsACommandThatHangsWithItsChildren) {
     EXPECT_TRUE(eventually([&] {
         const std::string state =
             std::filesystem::exists("/proc/" + child) ? content_of("/proc/" + child + "/stat") : "";
-        return state.empty() || state.find(") Z ") != std::string::npos;
+        return state.empty() || state.contains(") Z ");
     }));
 }
 

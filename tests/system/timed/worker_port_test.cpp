@@ -128,9 +128,8 @@ TEST_F(WorkersAtThePortInRealTime, AReloadOpensThePortUnlessItIsTakenAndRevokesA
     key = revoked;
     const auto refused = worker_at_alpha(2);
     steady.await_more("worker_keys_refused");
-    EXPECT_TRUE(eventually([&] {
-        return content_of(mesh.log("alpha")).find("no public_key in [workers]: refused") != std::string::npos;
-    }));
+    EXPECT_TRUE(
+        eventually([&] { return content_of(mesh.log("alpha")).contains("no public_key in [workers]: refused"); }));
     steady.expect_kept();
 }
 

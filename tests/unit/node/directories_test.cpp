@@ -107,7 +107,7 @@ TEST_F(TheFallbackBase, IsRefusedIfOthersCanUseIt) {
     const AsOtherUser other{surroundings_.uid};
     if (!other.worked()) GTEST_SKIP() << "needs root, to be a user whose directory no other process uses";
     claim_fallback_base(base_ / "demo/alpha", surroundings_);
-    struct stat status {};
+    struct stat status{};
     ASSERT_EQ(::stat(base_.c_str(), &status), 0);
     EXPECT_EQ(status.st_mode & 0777U, 0700U);
     claim_fallback_base(base_ / "demo/alpha", surroundings_);

@@ -129,7 +129,7 @@ std::string found(const Bounds& bounds) {
     std::string told = story(bounds, report);
     // The same moves without the search: copies of the machines did what the machines themselves do.
     EXPECT_FALSE(report.breaches.empty());
-    EXPECT_TRUE(report.breaches.empty() || told.find(report.breaches.front()) != std::string::npos) << told;
+    EXPECT_TRUE(report.breaches.empty() || told.contains(report.breaches.front())) << told;
     return told;
 }
 

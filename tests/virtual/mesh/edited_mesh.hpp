@@ -13,7 +13,7 @@ namespace bellwether::tests {
 
 using Letters = std::string;
 
-[[nodiscard]] inline bool is_among(char host, const Letters& hosts) { return hosts.find(host) != Letters::npos; }
+[[nodiscard]] inline bool is_among(char host, const Letters& hosts) { return hosts.contains(host); }
 
 class EditedMesh {
 public:

@@ -52,8 +52,7 @@ protected:
         hosts.erase(host);
     }
 
-    void run_for(
-        Duration span, const std::function<void()>& look = [] {}) {
+    void run_for(Duration span, const std::function<void()>& look = [] {}) {
         for (const Duration end = now_ + span; now_ < end; now_ += tick) {
             for (auto& [id, host] : hosts) {
                 for (std::uint16_t shard = 0; shard < shards; ++shard) drive(id, host, shard);

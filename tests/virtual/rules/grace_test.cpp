@@ -109,7 +109,7 @@ TEST_F(Grace, AKillIsInTheAnswerToTheOrderWhichSucceedsAllTheSame) {
     for (const Answer& answer :
          {outcome_of(cluster.transfer(1, 2)), outcome_of(cluster.transfer(1, 3)), outcome_of(cluster.drain(3))}) {
         EXPECT_TRUE(answer.done);
-        EXPECT_EQ(answer.text.find(killed_in_3s) == std::string::npos, answer.text == "n3 leads") << answer.text;
+        EXPECT_EQ(!answer.text.contains(killed_in_3s), answer.text == "n3 leads") << answer.text;
     }
 }
 

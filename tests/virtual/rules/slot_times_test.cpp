@@ -77,7 +77,7 @@ public:
 
 private:
     template <class List>
-    typename List::value_type one_of(const List& list) {
+    List::value_type one_of(const List& list) {
         return list.at(dice_() % list.size());
     }
 

@@ -40,7 +40,7 @@ protected:
         return decode_status(encode_status(1, mesh.status(host), {}, "1")).value();
     }
 
-    [[nodiscard]] std::vector<std::string> names(Id host, std::vector<NodeId> ShardSet::*list) const {
+    [[nodiscard]] std::vector<std::string> names(Id host, std::vector<NodeId> ShardSet::* list) const {
         const Status seen = status(host);
         return seen.names_of(seen.shard_sets.at(0).*list);
     }

@@ -222,6 +222,7 @@ TEST(Workers, TheClaimsOfOneHeartbeatDoNotClimbOnEachOther) {
 TEST(Workers, WorkersFillOnlyNineTenthsOfAVotersElections) {
     WorkerMesh mesh{{.keeps_story = false}};
     std::vector<ElectionView> many;
+    many.reserve(max_elections);
     for (std::size_t i = 0; i < max_elections; ++i) {
         many.push_back({.name = *ElectionName::parse("e" + std::to_string(1000 + i)), .eligible = Eligible::yes});
     }

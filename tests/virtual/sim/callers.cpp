@@ -180,7 +180,7 @@ void Callers::told(Daemon& daemon, const TellSession& tell) {
         end(call, SessionResign{});
     } else if (const auto* refused = std::get_if<session::Refused>(&tell.message)) {
         world_.tell(call.node, "the call is refused: " + refused->reason);
-        if (call.follows_resume && refused->text.find(" is paused") != std::string::npos) {
+        if (call.follows_resume && refused->text.contains(" is paused")) {
             world_.violate("L15", "a call after the last resume is refused: " + refused->text);
         }
         call.is_due &= refused->reason != "observer";

@@ -52,7 +52,7 @@ void Digest::add(const Value& value) {
     } else if constexpr (requires { typename Value::first_type; }) {  // An entry of a map.
         add(value.first);
         add(value.second);
-    } else if constexpr (requires { std::variant_size<Value>::value; }) {
+    } else if constexpr (requires { sizeof(std::variant_size<Value>); }) {
         add(value.index());
         std::visit([this](const auto& alternative) { this->add(alternative); }, value);
     } else if constexpr (requires { value.value_or(*value); }) {  // An optional.

@@ -31,7 +31,7 @@ Outcome run(const Options& options, const Teller& teller, Digest digest) {
     if (!unheard.empty()) {
         listener = [&](TrueTime when, NodeId node, const std::string& line, bool notable) {
             std::erase_if(unheard, [&](const Plan::Saying& saying) {
-                return when >= saying.since && line.find(saying.words) != std::string::npos;
+                return when >= saying.since && line.contains(saying.words);
             });
             if (teller) teller(when, node, line, notable);
         };

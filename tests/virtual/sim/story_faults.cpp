@@ -90,7 +90,7 @@ void read_nodes(StoryLine& line, Whom whom, std::size_t nodes, Fault& fault) {
 }
 
 bool has_word(std::string_view list, std::string_view word) {
-    return (" " + std::string{list} + " ").find(" " + std::string{word} + " ") != std::string::npos;
+    return (" " + std::string{list} + " ").contains(" " + std::string{word} + " ");
 }
 
 void read_option(StoryLine& line, const std::string& option, Fault& fault) {

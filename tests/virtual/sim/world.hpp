@@ -7,6 +7,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <utility>
@@ -181,12 +182,7 @@ private:
     void look_at_lease_of_worker();
     void look_at_rests();
 
-    struct Hosts {  // clang 14 cannot compile std::ranges::subrange.
-        std::deque<Daemon>::iterator first;
-        std::deque<Daemon>::iterator past_last;
-        [[nodiscard]] auto begin() const { return first; }
-        [[nodiscard]] auto end() const { return past_last; }
-    };
+    using Hosts = std::ranges::subrange<std::deque<Daemon>::iterator>;
     [[nodiscard]] Hosts nodes() { return {daemons_.begin(), workers().begin()}; }
     [[nodiscard]] Hosts workers() { return {daemons_.begin() + std::ssize(plan_.nodes), daemons_.end()}; }
     [[nodiscard]] const Daemon& daemon_of(const protocol::Instance& leader);

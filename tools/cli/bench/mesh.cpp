@@ -119,7 +119,7 @@ std::variant<Leadership, std::string> Mesh::look(const protocol::ElectionName& e
     for (const std::string& node : voters_) {
         const auto answer = cli::read_status(run_dir(node), cli::answer_timeout);
         if (const auto* none = std::get_if<client::NoReply>(&answer)) return none->text;
-        const bool needs_process = processes && std::ranges::count(candidates_, node) > 0;
+        const bool needs_process = processes && std::ranges::contains(candidates_, node);
         const auto seen = leadership_in(std::get<cli::StatusReply>(answer).status, election, needs_process);
         const auto* leadership = std::get_if<Leadership>(&seen);
         if (leadership == nullptr) return node + " " + std::get<std::string>(seen);

@@ -12,8 +12,8 @@ namespace bellwether::bench {
 
 void catch_all_interrupts() {
     cli::catch_interrupts();
-    struct sigaction interrupt {};
-    struct sigaction hangup {};
+    struct sigaction interrupt{};
+    struct sigaction hangup{};
     ::sigaction(SIGINT, nullptr, &interrupt);
     ::sigaction(SIGHUP, nullptr, &hangup);
     // nohup ignores it, and that stays so.

@@ -151,7 +151,7 @@ std::string history_table(const std::vector<Json>& changes, const Screen& screen
 
 std::string explanation(const Json& change, const Screen& screen) {
     const std::string work = text_of(change, "election");
-    const bool is_of_several = work.find(' ') != std::string::npos;  // As in "4 shards of orders".
+    const bool is_of_several = work.contains(' ');  // As in "4 shards of orders".
     std::string facts =
         local_time(number_of(change, "unix_ms")) + (is_of_several ? ", " + work : ", election \"" + work + '"');
     if (number_of(change, "term") != 0) {

@@ -126,7 +126,7 @@ bool explain_run(const Source& source, const WhyOptions& options) {
     const auto answer = read_status(source, answer_timeout);
     const auto* reply = std::get_if<StatusReply>(&answer);
     if (reply == nullptr ||
-        std::ranges::count(reply->status.jobs, options.election, &protocol::JobStatus::election) == 0)
+        !std::ranges::contains(reply->status.jobs, options.election, &protocol::JobStatus::election))
         return false;
     std::vector<Json> runs = with_runs(ask_history(source, options.election).changes, source);
     std::erase_if(runs, [&](const Json& run) {

@@ -127,7 +127,7 @@ std::optional<std::filesystem::path> replacement_for(const std::filesystem::path
     if (!options.takes_any_node()) return std::nullopt;
     const auto nodes =
         options.daemon.run_dir.empty() ? client::nodes_here() : client::nodes_here(options.daemon.run_dir);
-    if (std::ranges::count(nodes, run_dir) > 0) return std::nullopt;
+    if (std::ranges::contains(nodes, run_dir)) return std::nullopt;
     for (const std::filesystem::path& other : nodes) {
         if (other.parent_path() == run_dir.parent_path() && !client::why_not_reachable(other)) return other;
     }

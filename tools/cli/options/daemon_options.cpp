@@ -30,7 +30,7 @@ void add_daemon_options(CLI::App& app, DaemonOptions& options) {
 protocol::ElectionName parse_election(const std::string& option, const std::string& text) {
     if (const auto name = protocol::ElectionName::parse(text)) return *name;
     if (option == "ELECTION" && text.find_first_of(":/.") != std::string::npos) {
-        const bool is_address = text.find(':') != std::string::npos;
+        const bool is_address = text.contains(':');
         throw CLI::ValidationError{option, "\"" + text + "\" is no valid name of an election; " +
                                                (is_address ? "`bellwether status --url http://HOST:PORT` asks a voter"
                                                            : "for the file of a mesh, use --config FILE")};

@@ -30,14 +30,14 @@ node::Endpoint parse_url(const std::string& origin, const std::string& url) {
     }
     std::string place = url.starts_with(http) ? url.substr(http.size()) : "";
     if (place.ends_with('/')) place.pop_back();
-    const bool has_port = place.find(':') != std::string::npos && !place.ends_with(']');
+    const bool has_port = place.contains(':') && !place.ends_with(']');
     const auto parsed = node::parse_endpoint("tcp://" + place + (has_port ? "" : ":80"));
     if (const auto* endpoint = std::get_if<node::Endpoint>(&parsed)) return *endpoint;
     throw wrong(" is no URL of a voter: write http://HOST:PORT without a path, as in http://a:7180,http://b:7180");
 }
 
 std::vector<node::Endpoint> parse_urls(const std::string& origin, const std::string& list) {
-    if (list.find('@') != std::string::npos) {  // It is not quoted, because a pipeline would log the password.
+    if (list.contains('@')) {  // It is not quoted, because a pipeline would log the password.
         throw Failure{exit_bad_call, origin + ": the port takes no user or password: write http://HOST:PORT"};
     }
     std::vector<node::Endpoint> urls;

@@ -140,11 +140,10 @@ int run_resume(const MeshOrderOptions& options) {
     auto replies = order.ask_for_each([&](const protocol::ElectionName& name) {
         // The daemon refuses a shard of a paused set, and the order for that set may come a moment later.
         const protocol::ShardSet* set = status.set_of(name);
-        return protocol::ControlRequest{
-            .type = "resume",
-            .election = name,
-            .is_set = status.set_named(name) != nullptr,
-            .is_shard = set != nullptr && std::ranges::count(options.names, set->name) == 0};
+        return protocol::ControlRequest{.type = "resume",
+                                        .election = name,
+                                        .is_set = status.set_named(name) != nullptr,
+                                        .is_shard = set != nullptr && !std::ranges::contains(options.names, set->name)};
     });
     int exit_status = exit_done;
     for (std::size_t i = 0; i < replies.size(); ++i) {

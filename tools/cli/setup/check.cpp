@@ -183,7 +183,7 @@ void look_at_secret_of_workers(const node::Config& config, bool is_needed, Secre
 // owner.
 void warn_of_open_directory(node::Config& config) {
     const std::filesystem::path& directory = config.security.secret_key_dir;
-    struct stat status {};
+    struct stat status{};
     if (config.security.mode == node::SecurityMode::off || ::stat(directory.c_str(), &status) != 0) return;
     if (!S_ISDIR(status.st_mode) || (status.st_mode & 0022U) == 0) return;
     node::report(config.warnings, {},
@@ -314,7 +314,7 @@ node::ConfigErrors dangers_here(const node::Config& config, const CheckOptions& 
 // The daemon runs as the owner of its state. If its sockets have the group now, it can give them that group again.
 std::optional<node::ConfigError> group_obstacle_here(const node::Config& config, const CheckOptions& options) {
     const auto gid = node::find_group(config.local.group);
-    struct stat found {};
+    struct stat found{};
     for (const auto& directory :
          options.run_dir.empty() ? client::nodes_here() : client::nodes_below(options.run_dir)) {
         const bool is_of_mesh = directory.parent_path().filename() == config.cluster;
@@ -330,7 +330,7 @@ std::optional<node::ConfigError> group_obstacle_here(const node::Config& config,
 
 // As when an installer asks before it restarts the daemon.
 bool is_user_of_node(const node::Config& config, const CheckOptions& options) {
-    struct stat found {};
+    struct stat found{};
     const auto state = std::filesystem::path{options.state_dir} / config.cluster / options.node;
     return !options.node.empty() && ::stat(state.c_str(), &found) == 0 && found.st_uid == ::geteuid();
 }

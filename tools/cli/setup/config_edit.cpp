@@ -114,7 +114,7 @@ void drop_first_keys(Editor& editor, const Array& keys, std::size_t kept) {
     const std::size_t first = editor.offset(keys.front().place);
     const std::size_t first_kept = editor.offset((keys.end() - static_cast<std::ptrdiff_t>(kept))->place);
     const std::size_t begin_kept = editor.begin_with_comments(first_kept);
-    const bool has_comments = editor.between(begin_kept, first_kept).find('#') != std::string_view::npos;
+    const bool has_comments = editor.between(begin_kept, first_kept).contains('#');
     has_comments ? editor.replace(editor.begin_with_comments(first), begin_kept, "")
                  : editor.replace(first, first_kept, "");
 }
@@ -123,7 +123,7 @@ void set_keys(Editor& editor, const Value& old, const std::vector<std::string>& 
     const std::size_t begin = editor.offset(old.place);
     const std::size_t end = editor.offset(old.end);
     const std::vector<std::string> had = texts_of(old);
-    const bool has_lines = editor.between(begin, end).find('\n') != std::string_view::npos;
+    const bool has_lines = editor.between(begin, end).contains('\n');
     const auto* array = std::get_if<Array>(&old.data);
     const bool one_more = keys.size() == had.size() + 1 && std::equal(had.begin(), had.end(), keys.begin());
     const bool last_ones = keys.size() < had.size() && std::equal(keys.rbegin(), keys.rend(), had.rbegin());

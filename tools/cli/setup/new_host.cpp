@@ -31,7 +31,7 @@ std::optional<std::uint32_t> parse_port(std::string_view text) {
 }
 
 std::string endpoint(const std::string& address, std::uint32_t port) {
-    const bool v6 = address.find(':') != std::string::npos;
+    const bool v6 = address.contains(':');
     return "tcp://" + (v6 ? "[" + address + "]" : address) + ":" + std::to_string(port);
 }
 
@@ -39,8 +39,7 @@ std::string endpoint(const std::string& address, std::uint32_t port) {
 
 std::string node_name(const std::string& address) {
     std::string name = node::is_address(address) ? address : address.substr(0, address.find('.'));
-    std::replace_if(
-        name.begin(), name.end(), [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; }, '-');
+    std::replace_if(name.begin(), name.end(), [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; }, '-');
     return name;
 }
 

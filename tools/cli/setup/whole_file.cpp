@@ -57,7 +57,7 @@ public:
     // Call this before set_mode(), because a change of the owner clears some mode bits. If the owner is right already,
     // no permission is needed.
     void belong_to(const struct stat& model) {
-        struct stat own {};
+        struct stat own{};
         const bool is_known = ::fstat(descriptor_.get(), &own) == 0;
         const bool is_so = is_known && own.st_uid == model.st_uid && own.st_gid == model.st_gid;
         if (is_so || ::fchown(descriptor_.get(), model.st_uid, model.st_gid) == 0) return;
@@ -123,7 +123,7 @@ private:
 }  // namespace
 
 void create_private_file(const std::filesystem::path& file, std::string_view content) {
-    struct stat directory {};
+    struct stat directory{};
     if (::stat(directory_of(file).c_str(), &directory) != 0) fail(file, "cannot be created");
     NewFile made{file};
     // Root often creates the keys of a service in a directory that belongs to the service's user.
@@ -136,7 +136,7 @@ void create_private_file(const std::filesystem::path& file, std::string_view con
 void replace_file(const std::filesystem::path& file, std::string_view content) {
     std::error_code error;
     const std::filesystem::path target = std::filesystem::canonical(file, error);
-    struct stat old {};
+    struct stat old{};
     if (error || ::stat(target.c_str(), &old) != 0) fail(file, "cannot be replaced");
     NewFile made{target};
     made.belong_to(old);
@@ -147,8 +147,8 @@ void replace_file(const std::filesystem::path& file, std::string_view content) {
 }
 
 void belong_like(const std::filesystem::path& file, const std::filesystem::path& other) {
-    struct stat own {};
-    struct stat model {};
+    struct stat own{};
+    struct stat model{};
     if (::stat(file.c_str(), &own) != 0) fail(file, "cannot be read");
     if (::stat(other.c_str(), &model) != 0) return;
     // If only the owner may read the file, its group does not matter to a user who cannot change it.

@@ -105,7 +105,7 @@ std::vector<HttpPort> ports_of(const node::Endpoint& url) {
         std::array<char, NI_MAXHOST> text{};
         (void)::getnameinfo(each->ai_addr, each->ai_addrlen, text.data(), NI_MAXHOST, nullptr, 0, NI_NUMERICHOST);
         const std::string address = text.data();
-        if (std::ranges::count(ports, address, &HttpPort::address) == 0) ports.push_back({url, address});
+        if (!std::ranges::contains(ports, address, &HttpPort::address)) ports.push_back({url, address});
     }
     return ports;
 }

@@ -39,7 +39,7 @@ std::string last_resorts(const protocol::Status& status) {
     std::vector<protocol::ElectionName> names;
     for (const protocol::ElectionStatus& election : status.elections) {
         const auto fails_there = [&](const protocol::PeerStatus& peer) {
-            return status.hears(peer) && std::ranges::count(peer.failing_jobs, election.name) > 0;
+            return status.hears(peer) && std::ranges::contains(peer.failing_jobs, election.name);
         };
         const auto fails_on_workers = [&](const protocol::WorkerObstacle& obstacle) {
             return obstacle.fault == protocol::WorkerFault::check_fails && obstacle.work == work_of(election);

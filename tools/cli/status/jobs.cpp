@@ -52,7 +52,7 @@ std::string run_table(const Json& runs, const Screen& screen) {
 }
 
 protocol::ElectionName job_named(const std::string& name, const protocol::Status& status) {
-    if (std::ranges::count(status.forgotten, name, &protocol::ElectionName::view) > 0)
+    if (std::ranges::contains(status.forgotten, name, &protocol::ElectionName::view))
         throw Failure{exit_no, name + " was retired with `bellwether forget`, and is shown when a host runs it again"};
     std::vector<std::string> names;
     for (const protocol::JobStatus& job : status.jobs) {

@@ -30,7 +30,7 @@ std::vector<std::string_view> names_of_work(const protocol::Status& status) {
 }
 
 bool is_known_work(const Source& source, const protocol::Status& status, const protocol::ElectionName& name) {
-    if (std::ranges::count(names_of_work(status), name.view()) > 0) return true;
+    if (std::ranges::contains(names_of_work(status), name.view())) return true;
     try {
         return !ask_history(source, name).changes.empty();
     } catch (const Failure&) {

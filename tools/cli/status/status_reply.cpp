@@ -54,15 +54,14 @@ std::string why_unknown(const std::vector<const protocol::Status*>& statuses, co
     if (statuses.empty()) return "";
     const protocol::Status& first = *statuses.front();
     const std::string word = election.str();
-    if (std::ranges::count(first.jobs, election, &protocol::JobStatus::election) > 0)
+    if (std::ranges::contains(first.jobs, election, &protocol::JobStatus::election))
         return "the scheduled job \"" + word + "\" has no leader between its runs";
-    const bool is_node = first.name == word || std::ranges::count(first.peers, word, &protocol::PeerStatus::name) > 0;
+    const bool is_node = first.name == word || std::ranges::contains(first.peers, word, &protocol::PeerStatus::name);
     const std::string hint = is_node ? "; to ask the node " + word + ", write --node " + word + " on its host" : "";
     std::string names;
     for (const std::string& name : known) names += (names.empty() ? "" : ", ") + name;
     return "no election \"" + election.str() + "\" is known; there " +
-           (known.size() == 1 && names.find(' ') == std::string::npos ? "is " : "are ") +
-           (names.empty() ? "none" : names) + hint;
+           (known.size() == 1 && !names.contains(' ') ? "is " : "are ") + (names.empty() ? "none" : names) + hint;
 }
 
 }  // namespace bellwether::cli

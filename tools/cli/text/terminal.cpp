@@ -45,7 +45,7 @@ bool is_output_closed() {
 }
 
 void catch_interrupts() {
-    struct sigaction action {};
+    struct sigaction action{};
     action.sa_handler = note_interrupt;
     // Without SA_RESTART, so that the signal interrupts a wait.
     sigaction(SIGINT, &action, nullptr);

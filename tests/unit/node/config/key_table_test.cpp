@@ -25,9 +25,7 @@ TEST(TheKeyTable, HasNoKeyThatTheReferenceLacks) {
     const auto expect_explained = [&](const auto& keys) {
         for (const auto& key : keys) {
             const std::string line = std::string{key.name} + " = ";
-            EXPECT_TRUE(reference.find("\n" + line) != std::string::npos ||
-                        reference.find("\n# " + line) != std::string::npos)
-                << key.name;
+            EXPECT_TRUE(reference.contains("\n" + line) || reference.contains("\n# " + line)) << key.name;
         }
     };
     for (const MeshTable& table : mesh_tables()) expect_explained(table.keys);

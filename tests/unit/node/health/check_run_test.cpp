@@ -46,8 +46,7 @@ protected:
     [[nodiscard]] static bool is_alive(pid_t pid) {
         std::ifstream stat{"/proc/" + std::to_string(pid) + "/stat"};
         const std::string line{std::istreambuf_iterator<char>{stat}, {}};
-        return !line.empty() &&
-               line.find(") Z ") == std::string::npos;  // Whoever adopts it may not have reaped it yet.
+        return !line.empty() && !line.contains(") Z ");  // Whoever adopts it may not have reaped it yet.
     }
 
     CheckRun run;

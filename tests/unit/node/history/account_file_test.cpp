@@ -207,7 +207,9 @@ TEST_F(AnAccountFile, IsReplacedWhenItIsDamaged) {
 }
 
 TEST_F(AnAccountFile, OfANewerVersionIsLeftAlone) {
-    { Database{path_}.execute("PRAGMA user_version = 2"); }
+    {
+        Database{path_}.execute("PRAGMA user_version = 2");
+    }
     EXPECT_THROW(AccountFile{path_}, DatabaseError);
     EXPECT_FALSE(std::filesystem::exists(path_.string() + ".damaged"));
 }

@@ -134,6 +134,7 @@ TEST_F(AnHttpServer, ClosesAConnectionOnWhichNothingHappens) {
 TEST_F(AnHttpServer, ClosesConnectionsThatAreTooMany) {
     if (!tests::may_open(5000)) GTEST_SKIP() << "needs 5,000 descriptors (ulimit -Hn)";
     std::vector<std::unique_ptr<HttpClient>> clients;
+    clients.reserve(max_http_connections);
     for (std::size_t i = 0; i < max_http_connections; ++i) clients.push_back(std::make_unique<HttpClient>(path));
     EXPECT_EQ(status_in(clients.back()->get("/")), 200U);
     EXPECT_TRUE(HttpClient{path}.is_hung_up_on());

@@ -101,7 +101,7 @@ TEST_F(ALog, OfTextHasTimeLevelAndWords) {
 TEST_F(ALog, OfAServiceTellsTheJournalWhatIsAnError) {
     const auto path = directory_.path() / "log";
     std::ofstream{path} << "";
-    struct stat file {};
+    struct stat file{};
     ASSERT_EQ(::stat(path.c_str(), &file), 0);
     ::setenv("JOURNAL_STREAM", fmt::format("{}:{}", file.st_dev, file.st_ino).c_str(), 1);
     const auto all = lines(LogLevel::info, LogFormat::text, [] {

@@ -73,7 +73,7 @@ bool speak_both_ways(Node& first, Node& second) {
 bool says(Node& node, NodeId of_peer, const std::string& hindrance) {
     return eventually([&] {
         (void)tests::take(*node.transport);
-        return node.transport->safety_of(of_peer)->hindrance.find(hindrance) != std::string::npos;
+        return node.transport->safety_of(of_peer)->hindrance.contains(hindrance);
     });
 }
 

@@ -54,9 +54,7 @@ TEST_F(AServiceManager, ExpectsSignsOfLifeOnlyFromTheProcessThatItNames) {
 }
 
 TEST_F(AServiceManager, IsNotMisreadAndSaysWhyItsWatchdogIsNotFed) {
-    const auto names = [](const char* word) {
-        return ServiceManager{}.warning().value_or("").find(word) != std::string::npos;
-    };
+    const auto names = [](const char* word) { return ServiceManager{}.warning().value_or("").contains(word); };
     for (const char* interval : {"10s", "10", "1e7", "-1", " 3000000", "infinity", "18446744073709551615"}) {
         ::setenv("WATCHDOG_USEC", interval, 1);
         EXPECT_FALSE(ServiceManager{}.watchdog()) << interval;

@@ -69,10 +69,7 @@ protected:
                              listed = settings.self.public_keys;
                              own = settings.own->public_key;
                          },
-                     .restart_order =
-                         [] {
-                             return std::vector<std::string>{"charlie", "bravo", "alpha"};
-                         },
+                     .restart_order = [] { return std::vector<std::string>{"charlie", "bravo", "alpha"}; },
                      .answer =
                          [&](std::uint64_t caller, const ControlReply& answer) {
                              EXPECT_EQ(caller, 7U);

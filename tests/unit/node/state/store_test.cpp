@@ -66,7 +66,9 @@ TEST(Stores, SupersedeWhatStillWaitsAndEndWithTheLatest) {
 
 TEST(Stores, FinishWhatWasBegunBeforeTheyEnd) {
     const tests::TemporaryDirectory directory;
-    { Store{StateFile{directory.path()}}.begin_write(1, floor_of(9)); }
+    {
+        Store{StateFile{directory.path()}}.begin_write(1, floor_of(9));
+    }
     EXPECT_EQ(StateFile{directory.path()}.content(), floor_of(9));
 }
 

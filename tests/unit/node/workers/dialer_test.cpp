@@ -41,7 +41,7 @@ protected:
         return until([&] { return dialer->take_opened(); });
     }
     [[nodiscard]] bool has_obstacle(const std::string& words) {
-        return until([&] { return dialer->obstacle(first).text.find(words) != std::string::npos; });
+        return until([&] { return dialer->obstacle(first).text.contains(words); });
     }
     [[nodiscard]] bool link_goes_down() {
         events.clear();

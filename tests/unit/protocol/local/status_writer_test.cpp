@@ -74,7 +74,7 @@ PeerStatus heard_lately() {
     return peer;
 }
 
-bool contains(const std::string& text, std::string_view part) { return text.find(part) != std::string::npos; }
+bool contains(const std::string& text, std::string_view part) { return text.contains(part); }
 
 std::string shown(const Status& status) {
     return to_json(encode_status(7, status, {{"frames_refused", 3}}, "0.1.0")).value();

@@ -57,9 +57,7 @@ TEST(VoterSteps, FirstRemoveTheVoterWithoutWhichTheOthersAreAMajority) {
                          .wanted = {{4}},
                          .may_join = every_node,
                          .may_go = every_node,
-                         .is_backed = [](const VoterIds& list) {
-                             return list == VoterIds{{1}, {3}};
-                         }};
+                         .is_backed = [](const VoterIds& list) { return list == VoterIds{{1}, {3}}; }};
     EXPECT_EQ(next_voters(step), (VoterIds{{1}, {3}}));
 }
 

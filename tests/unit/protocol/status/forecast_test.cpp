@@ -181,12 +181,12 @@ struct Graph {
     [[nodiscard]] Status status() const {
         Status status{.self = {1}, .voter = true, .lease = 300ms, .voters = voters, .quorum = voters / 2 + 1};
         ElectionStatus election;
-        for (std::uint16_t node = 0; node < voters; ++node) {
+        for (std::size_t node = 0; node < voters; ++node) {
             election.candidates.push_back({static_cast<std::uint16_t>(node + 1)});
             if (node == 0) continue;
             PeerStatus peer{.id = {static_cast<std::uint16_t>(node + 1)}, .voter = true, .votes = true};
             if (linked[0][node]) peer.heard_ago = 10ms;
-            for (std::uint16_t other = 0; other < voters; ++other) {
+            for (std::size_t other = 0; other < voters; ++other) {
                 if (linked[node][other]) peer.hears.push_back({static_cast<std::uint16_t>(other + 1)});
             }
             status.peers.push_back(peer);

@@ -78,7 +78,7 @@ TEST_F(KeygenSteps, GiveEachNodeAPairThatTheDaemonTakes) {
         const auto pair = node::read_key_pair_of(config, node, ::geteuid());
         EXPECT_TRUE(std::holds_alternative<node::KeyPair>(pair)) << std::get<std::string>(pair);
     }
-    struct stat status {};
+    struct stat status{};
     ASSERT_EQ(::stat(keys.c_str(), &status), 0);
     EXPECT_EQ(status.st_mode & 07777U, 0700U);
 }
@@ -165,7 +165,7 @@ TEST_F(KeygenSteps, GiveTheNewSecretToTheOwnerOfTheOldOne) {
     const gid_t group = ::geteuid() == 0 ? 65533 : ::getegid();
     ASSERT_EQ(::chown(secret("alpha").c_str(), owner, group), 0);
     EXPECT_TRUE(use_new_keys(all, {"alpha"}).is_changed);
-    struct stat status {};
+    struct stat status{};
     ASSERT_EQ(::stat(secret("alpha").c_str(), &status), 0);
     EXPECT_EQ(status.st_uid, owner);
     EXPECT_EQ(status.st_gid, group);
@@ -307,9 +307,7 @@ TEST_F(KeygenSteps, SayWhoMayTakeThemIfTheSecretsAreInAClosedDirectory) {
 TEST_F(KeygenSteps, NameANodeThatIsNone) {
     EXPECT_EQ(refusal_of([](KeyedMesh& mesh) { return add_new_keys(mesh, {"alpha", "zulu"}); }).substr(0, 5), "alpha");
     static_cast<void>(make_missing());
-    EXPECT_EQ(refusal_of([](KeyedMesh& mesh) {
-                  return add_new_keys(mesh, {"alpha", "zulu"});
-              }),
+    EXPECT_EQ(refusal_of([](KeyedMesh& mesh) { return add_new_keys(mesh, {"alpha", "zulu"}); }),
               file.string() + " has no node \"zulu\"; it has alpha, bravo, charlie");
 }
 

@@ -95,7 +95,7 @@ TEST_F(Keygen, WritesTheStepsToEncryptionOneByOne) {
     }
     // A mesh that is being moved to "enforce" keeps its present mode.
     static_cast<void>(keygen(mesh("--mode serve")));
-    EXPECT_EQ(keygen(mesh()).out.find("\"serve\"; nothing was changed") == std::string::npos, false);
+    EXPECT_TRUE(keygen(mesh()).out.contains("\"serve\"; nothing was changed"));
 }
 
 TEST_F(Keygen, RefusesAFileWithErrorsAndMakesNothing) {

@@ -75,7 +75,7 @@ TEST(NewSecrets, TakeTheDirectoryWithThemThatWasMadeForThem) {
 TEST(NewSecrets, LeaveAloneWhatWasThereBefore) {
     const tests::TemporaryDirectory directory;
     const std::filesystem::path file = directory.path() / std::string{"alpha.secret"};
-    const std::string mine = create_secret(file);
+    static_cast<void>(create_secret(file));
     {
         NewSecrets secrets;
         EXPECT_THROW(static_cast<void>(secrets.create(file)), Failure);

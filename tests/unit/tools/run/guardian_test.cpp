@@ -53,7 +53,8 @@ TEST(AGuardianInRealTime, TellsHowTheCommandEnded) {
         [](Guardian& guardian) {
             guardian.order(Order::Kind::prepare);
             const auto ready = await(guardian);
-            if (!ready || ready->kind != Report::Kind::ready || ::getpgid(pid_t(ready->value)) != ready->value)
+            if (!ready || ready->kind != Report::Kind::ready ||
+                ::getpgid(static_cast<pid_t>(ready->value)) != ready->value)
                 return false;
             guardian.go({1}, protocol::never);
             const auto ended = await(guardian);

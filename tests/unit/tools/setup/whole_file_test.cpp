@@ -25,7 +25,7 @@ using node::mesh_file::content_of;
 using tests::mode_of;
 
 struct stat status_of(const std::filesystem::path& file) {
-    struct stat status {};
+    struct stat status{};
     EXPECT_EQ(::stat(file.c_str(), &status), 0) << file;
     return status;
 }
