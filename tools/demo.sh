@@ -11,7 +11,7 @@ Usage: tools/demo.sh
 
 Installs the Debian packages that are needed, builds, and runs configs/five-nodes.toml on this host. Then it kills the
 leader and starts it again, and shows what a process on another node hears. Only build/dev is left at the end;
-tools/test.sh goes on from there. A new build/dev takes the compiler of CXX, or else clang++ if that fits, or gcc.
+tools/test.sh goes on from there. A new build/dev takes the compiler of CXX.
 
 Example: tools/demo.sh
 EOF
@@ -72,7 +72,7 @@ say "Looking for missing packages"
 tools/install-dependencies.sh || echo "demo: going on with the libraries that this host has" >&2
 say "Building the programs"
 configure_for_users -DCMAKE_COMPILE_WARNING_AS_ERROR=OFF
-say_build_time 3 4
+say_build_time 4
 cmake --build --preset dev --parallel "$(nproc)" --target bellwetherd bellwether bellwether-observe
 
 say "Starting the five nodes of $config; alpha has the highest priority"

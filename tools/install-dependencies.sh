@@ -11,23 +11,25 @@ Usage: tools/install-dependencies.sh [OPTION...]
   --ci       also install what its stages need: a browser, and the servers HAProxy, nginx, PostgreSQL and PgBouncer,
              which Debian starts; cron, Prometheus, Alertmanager, OpenRC, supervisord and logrotate it only unpacks.
              With micromamba, it also installs Nomad, Bun, a new Go, a new Python with its web servers, and the oldest
-             Python, Node.js and Go that the clients promise, for the tests alone
+             Python and Go that the clients promise, for the tests alone
   --archive  also install what tests/release/run.sh needs: qemu, and the server etcd, which Debian starts
   --programs also install what the stage `programs` runs: Celery, gunicorn, Sidekiq, and the server Redis, which Debian
              starts
   --package  also install what tools/package.sh needs
   --release=ARCH
-             also install what tools/release.sh needs for amd64 or arm64
+             also install what tools/release.sh needs for amd64 or arm64. The compiler for another architecture
+             than this host's comes from conda-forge, and needs micromamba
   --list     only print the names, one per line
 
-Installs the Debian packages that bellwether needs and that are missing.
+Installs the Debian packages that bellwether needs and that are missing. It takes GCC 16, CMake 4.4 and Node.js 26 for
+granted; tools/install-toolchain.sh installs these in a container.
 
 Example: tools/install-dependencies.sh && cmake --preset release && cmake --build --preset release
 EOF
 }
 
 build_packages=(
-    cmake g++ make ninja-build pkg-config
+    binutils libc6-dev make ninja-build pkg-config       # GCC and CMake are your own: those of Debian are too old.
     cppzmq-dev libzmq3-dev libmsgpack-cxx-dev            # Messages between nodes.
     libcli11-dev libtomlplusplus-dev nlohmann-json3-dev  # Arguments, configuration files and JSON.
     libfmt-dev libspdlog-dev libsqlite3-dev              # The daemon's log and votes.
@@ -41,20 +43,19 @@ test_packages=(
 )
 gate_packages=(
     git rsync
-    clang-16 clang-format-16 clang-tidy-16 libclang-rt-16-dev  # Versions differ in their results.
+    clang-22 clang-format-22 clang-tidy-22 libclang-rt-22-dev  # Versions differ in their results.
     flake8 mypy shellcheck                                     # For Python and shell scripts.
     python3-z3                                                 # Checks the proof.
     zsh                                                        # Runs the blocks that users paste.
     checkstyle eslint node-typescript                          # For Java and JavaScript.
     python3-pip python3-setuptools python3-venv python3-wheel  # Install the Python package.
-    default-jdk-headless golang-go jq nodejs                   # Run the clients and examples.
+    default-jdk-headless golang-go jq                          # Run the clients and examples.
 )
 ci_packages=(
     maven libsurefire-java libpostgresql-jdbc-java             # For the Java client.
     libspring-context-java libspring-expression-java           # Run its example for Spring.
     libmaven-{compiler,install,jar,resources}-plugin-java
     twine                                                      # Checks the Python package for publishing.
-    clang-14 clang-22                                          # The oldest one that must work, and a new one.
     chromium                                                   # Shows the page.
     haproxy iputils-arping nginx-light pgbouncer postgresql    # Run the recipes.
     dnsmasq-base                                               # Reloads beside its floating address.
@@ -77,7 +78,9 @@ release_packages=(
     dpkg-dev                                               # Unpack and build Debian's sources.
     default-jdk-headless python3-setuptools python3-wheel  # Build the jar and the wheel.
 )
-declare -A cross_compilers=([amd64]=g++-x86-64-linux-gnu [arm64]=g++-aarch64-linux-gnu)
+declare -A cross_binutils=([amd64]=binutils-x86-64-linux-gnu [arm64]=binutils-aarch64-linux-gnu)
+# shellcheck source=packaging/static/compilers.sh
+source "$(dirname "${BASH_SOURCE[0]}")/../packaging/static/compilers.sh"
 
 packages=("${build_packages[@]}")
 list_only=false unpacked=()
@@ -94,13 +97,12 @@ for argument in "$@"; do
         --test) packages+=("${test_packages[@]}") ;;
         --gate | --ci)
             packages+=("${test_packages[@]}" "${gate_packages[@]}")
-            command -v npm >/dev/null || packages+=(npm) # Some packages of Node contain it.
             [[ $argument == --ci ]] || continue
             packages+=("${ci_packages[@]}")
             command -v promtool >/dev/null || unpacked+=(promtool)
             [[ -x $monitoring/usr/bin/amtool ]] || unpacked+=(monitoring)
             [[ -x /usr/sbin/cron || -x $cron ]] || unpacked+=(cron)
-            [[ -x $oldest/bin/node ]] || ! command -v micromamba >/dev/null || unpacked+=(oldest-runtimes)
+            [[ -x $oldest/bin/python3 ]] || ! command -v micromamba >/dev/null || unpacked+=(oldest-runtimes)
             [[ -x $new_python/bin/uvicorn ]] || ! command -v micromamba >/dev/null || unpacked+=(new-python)
             [[ -x $supervisors/usr/sbin/logrotate ]] || unpacked+=(supervisors)
             [[ -x $nomad/bin/nomad ]] || ! command -v micromamba >/dev/null || unpacked+=(nomad)
@@ -113,7 +115,9 @@ for argument in "$@"; do
         --release=amd64 | --release=arm64)
             packages+=("${release_packages[@]}")
             arch=${argument#*=}
-            [[ $arch == "$(dpkg --print-architecture 2>/dev/null)" ]] || packages+=("${cross_compilers[$arch]}" qemu-user)
+            [[ $arch != "$(dpkg --print-architecture 2>/dev/null)" ]] || continue
+            packages+=("${cross_binutils[$arch]}" qemu-user)
+            [[ -d $cross_compilers ]] || unpacked+=(cross-compiler)
             ;;
         --list) list_only=true ;;
         -h | --help) usage && exit 0 ;;
@@ -169,7 +173,7 @@ unpack() (
 
 # Debian has one version of each. That of Go is the oldest in Debian 12.
 install_oldest_runtimes() {
-    local runtimes=(python=3.9 nodejs=18)
+    local runtimes=(python=3.9)
     [[ $(go version) == *" go1.19"* ]] || runtimes+=(go-nocgo=1.19)
     "${as_root[@]}" "$(command -v micromamba)" create --quiet --yes --prefix "$oldest" \
         --channel conda-forge "${runtimes[@]}"
@@ -190,6 +194,15 @@ install_new_python() {
         --channel conda-forge python=3.14 'uvicorn>=0.22' uvloop starlette httpx gunicorn django
 }
 
+install_cross_compiler() {
+    local -A platforms=([amd64]=64 [arm64]=aarch64)
+    command -v micromamba || { echo "the compiler for $arch needs micromamba" && return 1; }
+    "${as_root[@]}" "$(command -v micromamba)" create --quiet --yes --prefix "$cross_compilers" \
+        --channel conda-forge "gxx_impl_linux-${platforms[$arch]}>=15" || return
+    # That file adds a search path for libraries, with which a static program crashes at its start.
+    "${as_root[@]}" rm -f "$cross_compilers"/lib/gcc/*/*/specs
+}
+
 install_missing() {
     ((${#missing[@]} == 0)) || apt install --yes --no-install-recommends "${missing[@]}" || return
     local program
@@ -200,6 +213,7 @@ install_missing() {
             monitoring) unpack prometheus . "$monitoring" && unpack prometheus-alertmanager . "$monitoring" ;;
             cron) unpack cron usr/sbin/cron "$cron" ;;
             oldest-runtimes) install_oldest_runtimes ;;
+            cross-compiler) install_cross_compiler ;;
             new-python) install_new_python ;;
             supervisors) unpack_supervisors ;;
             nomad) "${as_root[@]}" "$(command -v micromamba)" create -qy -p "$nomad" -c conda-forge nomad ;;

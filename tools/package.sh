@@ -22,7 +22,9 @@ esac
 tools/install-dependencies.sh --package
 mkdir -p build
 {
-    cmake --preset release -B build/package -DCMAKE_INSTALL_PREFIX=/usr -DBUILD_TESTING=OFF &&
+    # Debian's own C++ library is older than that of our compiler.
+    cmake --preset release -B build/package -DCMAKE_INSTALL_PREFIX=/usr -DBUILD_TESTING=OFF \
+        -DCMAKE_{EXE,SHARED}_LINKER_FLAGS='-static-libstdc++ -static-libgcc' &&
         cmake --build build/package &&
         (cd build/package && rm -f ./*.deb && cpack)
 } >build/package.log || {

@@ -45,33 +45,12 @@ configure() {
     said=$(cmake --preset "$@" 2>&1) || { echo "$said" && return 1; }
 }
 
-# A clang may be too old, or too old for the C++ library of its host.
-has_fitting_clang() {
-    clang++ -std=c++20 -x c++ -o /dev/null - 2>/dev/null <<'END'
-#include <chrono>
-static_assert(__clang_major__ >= 14);
-int main() {}
-END
-}
-
-# configure_for_users OPTION...: configures build/dev for the two commands of the README. A new folder gets clang, which
-# builds much faster than gcc, unless CXX names a compiler.
+# configure_for_users OPTION...: configures build/dev for the two commands of the README.
 configure_for_users() {
-    if [[ -z ${CXX:-} ]] && ! grep -qs '^CMAKE_CXX_COMPILER:' build/dev/CMakeCache.txt && has_fitting_clang; then
-        set -- "$@" -DCMAKE_CXX_COMPILER=clang++
-    fi
     configure dev "$@" && return
-    echo "If CMake or a library is too old: bellwether needs CMake 3.25 or later. Debian 12 and 13 have all that it" \
-        "needs, and docs/platforms.md has one command that runs the demo in a container." >&2
+    echo "If a tool or a library is too old: bellwether needs GCC 16, CMake 4.4 and the libraries of Debian 12 or 13." \
+        "docs/platforms.md has one command that runs the demo in a container." >&2
     return 1
 }
 
-# say_build_time WITH_CLANG WITH_GCC: the minutes of a first build.
-say_build_time() {
-    local compiler=gcc minutes=$2
-    if grep -qs 'COMPILER_ID "Clang"' build/dev/CMakeFiles/*/CMakeCXXCompiler.cmake; then
-        compiler=clang minutes=$1
-    fi
-    echo "With $compiler on two cores, the first build takes about $minutes minutes." \
-        "For another compiler, remove build/dev and set CXX."
-}
+say_build_time() { echo "On two cores, the first build takes about $1 minutes."; }

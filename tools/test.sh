@@ -14,7 +14,7 @@ Usage: tools/test.sh [--all] [--strict] | --full
 
 Builds, and runs all unit tests and a test with real daemons for each use that the README names. Installs the Debian
 packages that are missing, which alone needs root. The summary names each test that was skipped. Exit status 0 if no
-test failed. A new build/dev takes the compiler of CXX, or else clang++ if that fits, or gcc.
+test failed. A new build/dev takes the compiler of CXX.
 
 Example: tools/test.sh
 END
@@ -33,7 +33,7 @@ done
 
 build() {
     configure_for_users -DCMAKE_COMPILE_WARNING_AS_ERROR=$strict
-    if [[ -x build/dev/bin/bellwetherd ]]; then say_build_time 2 4; else say_build_time 5 9; fi
+    if [[ -x build/dev/bin/bellwetherd ]]; then say_build_time 4; else say_build_time 9; fi
     cmake --build --preset dev --parallel "$(nproc)" --target "${targets[@]}"
 }
 

@@ -19,6 +19,10 @@ jobs:
       - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # The gate builds the last release.
+      - uses: mamba-org/setup-micromamba@v3
+        with:
+          init-shell: none
+      - run: tools/install-toolchain.sh
       - run: git config --global --add safe.directory "$PWD" # The checkout belongs to the user of the runner.
       - run: .ci/run
 
@@ -46,5 +50,6 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3 # Some stages take programs from conda-forge.
         with:
           init-shell: none
+      - run: tools/install-toolchain.sh
       - run: git config --global --add safe.directory "$PWD"
       - run: .ci/run ${{ matrix.stage }}

@@ -1,8 +1,9 @@
 # An image with the static programs; docs/containers.md shows how to run it. Build it in the root of the repository:
 #     docker build -f packaging/container/Dockerfile -t bellwether:0.15.0 .
-FROM debian:12-slim AS build
+FROM mambaorg/micromamba:debian12-slim AS build
+USER root
 COPY . /source
-RUN /source/tools/package.sh && /source/tools/release.sh
+RUN /source/tools/install-toolchain.sh && /source/tools/package.sh && /source/tools/release.sh
 
 FROM debian:12-slim
 RUN --mount=type=bind,from=build,source=/source/build/package,target=/packages \

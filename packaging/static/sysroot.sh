@@ -21,13 +21,10 @@ apt() { "$here/apt.sh" "$arch" "$work/apt" "$@"; }
 inputs() {
     apt download --print-uris "${packages[@]}"
     apt source --print-uris "${sources[@]}"
-    dpkg-query --show "$(compiler_package)"
+    "$CXX" --version
     echo "$CXXFLAGS $LDFLAGS"
     cat "$here"/{sysroot.sh,toolchain.cmake}
 }
-
-# The package with libstdc++.a.
-compiler_package() { dpkg-query --search "$(realpath "$($CXX -print-file-name=libstdc++.a)")" | sed 's/: .*//'; }
 
 # note NAME VERSION COPYRIGHT_FILE
 note() {
@@ -36,7 +33,7 @@ note() {
 }
 
 unpack_packages() {
-    local package compiler
+    local package
     apt download "${packages[@]}"
     for package in "${packages[@]}"; do
         dpkg-deb --extract "$package"_*.deb "$sysroot"
@@ -46,8 +43,8 @@ unpack_packages() {
     # Debian's CMake package of toml++ names its shared library. The headers alone will do.
     echo 'add_library(tomlplusplus::tomlplusplus INTERFACE IMPORTED)' \
         >"$libraries/cmake/tomlplusplus/tomlplusplusConfig.cmake"
-    compiler=$(compiler_package)
-    note gcc "$(dpkg-query --show --showformat '${Version}' "$compiler")" "/usr/share/doc/${compiler%:*}/copyright"
+    # A compiler has no fixed place for its licence. Debian's notice for GCC has it, with the exception for its libraries.
+    note gcc "$("$CXX" -dumpfullversion)" /usr/share/doc/libgcc-s1/copyright
 }
 
 unpack_sources() {

@@ -40,7 +40,7 @@ class AChildOfACallback(harness.SteadyCase):
             self.assertIn(line, (ROOT / "client/background_session.hpp").read_text())
         a, = self.mesh("a")
         (a.home / "lead.cpp").write_text(PROGRAM % lines)
-        a.run("g++", "-std=c++20", "-I", ROOT, "lead.cpp", *libraries, "-lzmq", timeout=180)
+        a.run("g++", "-std=c++23", "-I", ROOT, "lead.cpp", *libraries, "-lzmq", timeout=180)
 
         program = a.spawn("./a.out", a.run_dir)
         until(lambda: program.output().count("\n") == 2, "the callback has started its children")

@@ -19,11 +19,11 @@ class UnfitHosts(harness.TestCase):
         self.assertIn("libgtest-dev", self.configure("-DCMAKE_DISABLE_FIND_PACKAGE_GTest=ON", status=0))
 
     def test_a_compiler_that_is_too_old_is_refused_in_one_line(self):
-        harness.need("clang++-16")
+        harness.need("clang++-22")
         old = self.folder() / "clang++"
-        run("install", "/dev/stdin", old, input='#!/bin/sh\nexec clang++-16 -w -D__clang_major__=13 "$@"')
+        run("install", "/dev/stdin", old, input='#!/bin/sh\nexec clang++-22 -w -D__clang_major__=13 "$@"')
         said = run("cmake", "-S", ROOT, "-B", self.folder(), f"-DCMAKE_CXX_COMPILER={old}", status=1, timeout=600).err
-        self.assertRegex(said, "needs at least gcc .* or clang 14, and .* is 13.*set CXX")
+        self.assertRegex(said, "needs at least gcc .* or clang 22, and .* is 13.*set CXX")
 
     def test_another_system_is_named_first(self):
         self.assertRegex(self.configure("-DCMAKE_SYSTEM_NAME=Darwin", status=1), "needs Linux .* is for Darwin")

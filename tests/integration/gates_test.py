@@ -18,7 +18,7 @@ BORROWED = (".ci/copy.sh", ".ci/run", ".ci/stages.sh", ".clang-format", ".clang-
 NOT_NEEDED = ("tools/install-dependencies.sh", "tools/lint/clients.sh", "tests/support/build_releases.sh",
               "tests/integration/host_project_test.sh", "tests/release/unpack.sh")
 PROJECT = """
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(small CXX)
 enable_testing()
 add_compile_options(-Wall)
@@ -134,19 +134,9 @@ class TestCommand(_SmallProject):
         self.write("node/one.cpp", "mistake\n")
         self.expect(1, "tools/test.sh", "build +FAILED")
 
-    def test_it_takes_a_fitting_clang_unless_the_user_has_chosen(self):
-        harness.need("clang++-16")
-        command = "env -u CXX PATH=$PWD/bin:$PATH {} tools/test.sh"
-        for clang, choice, taken in (("exit 1", "", "gcc"), ('exec clang++-16 "$@"', "", "clang"),
-                                     ('exec clang++-16 "$@"', "CXX=g++", "gcc")):
-            shutil.rmtree(self.root / "build", ignore_errors=True)
-            self.script("bin/clang++", clang)
-            self.expect(0, command.format(choice), f"With {taken} .* minutes")
-        self.expect(0, command.format(""), "With gcc")
-
-    def test_an_old_cmake_gets_the_names_of_systems_that_work(self):
+    def test_an_old_cmake_gets_the_versions_that_work(self):
         self.script("bin/cmake", "exit 1")
-        self.expect(1, "PATH=$PWD/bin:$PATH tools/test.sh", "CMake 3.25 .* Debian 12 and 13")
+        self.expect(1, "PATH=$PWD/bin:$PATH tools/test.sh", "GCC 16, CMake 4.4 .* container")
 
     def test_many_tests_give_few_lines_and_a_failure_all_of_its_own(self):
         self.write("CMakeLists.txt", PROJECT + """foreach(i RANGE 300)
@@ -277,7 +267,7 @@ class WholeRun(_SmallProject):
         header.write_text("#define ONE 1\n")
         self.write("CMakeLists.txt", PROJECT + "add_subdirectory(tests)")
         self.write("tests/CMakeLists.txt", f"""add_library(more more.cpp)
-            set_target_properties(more PROPERTIES CXX_STANDARD 20)
+            set_target_properties(more PROPERTIES CXX_STANDARD 23)
             target_precompile_headers(more PRIVATE {header})
             add_dependencies(quick_tests more)""")
         self.write("tests/more.cpp", "")

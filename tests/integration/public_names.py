@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 import harness
 
-CLANG = ["clang++-16", "-std=c++20", "-fsyntax-only", "-w"]
+CLANG = ["clang++-22", "-std=c++20", "-fsyntax-only", "-w"]
 TYPES = ("CXXRecordDecl", "EnumDecl", "TypeAliasDecl", "TypedefDecl")
 FUNCTIONS = ("FunctionDecl", "CXXMethodDecl", "CXXConstructorDecl", "CXXConversionDecl")
 TEMPLATES = ("ClassTemplateDecl", "FunctionTemplateDecl", "TypeAliasTemplateDecl", "VarTemplateDecl", "ConceptDecl")

@@ -4,19 +4,19 @@ set -euo pipefail
 
 usage() {
     cat <<'END'
-Usage: tests/release/debian_test.sh SUITE [COMPILER]
+Usage: tests/release/debian_test.sh SUITE
 
-Runs the two commands of the README in a minimal Debian of this suite, where they must install all that they need and
-compile without a warning. Plain CMake must then find its tools, too. COMPILER is g++ or clang++, with or without a
-version, as in clang++-19. Needs root and debootstrap.
+Runs the two commands of the README in a minimal Debian of this suite, after tools/install-toolchain.sh. They must
+install all else that they need, and compile without a warning. Plain CMake must then find its tools, too. Needs root,
+debootstrap and micromamba.
 
-Example: tests/release/debian_test.sh testing clang++
+Example: tests/release/debian_test.sh testing
 END
 }
 
 [[ ${1:-} != -h && ${1:-} != --help ]] || { usage && exit 0; }
-suite=${1:-} compiler=${2:-}
-[[ $# -le 2 && $suite == [a-z]* && $compiler =~ ^((g|clang)\+\+(-[0-9]+)?)?$ ]] || { usage >&2 && exit 2; }
+suite=${1:-}
+[[ $# == 1 && $suite == [a-z]* ]] || { usage >&2 && exit 2; }
 
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 work=$(mktemp -d)
@@ -30,15 +30,13 @@ unshare --mount debootstrap --variant=minbase "$suite" "$root" "$mirror" >"$work
     { tail "$work/log" && exit 1; }
 cp /etc/hosts "$root/etc/hosts"
 apt-config dump Acquire::http >"$root/etc/apt/apt.conf.d/host" # For a proxy.
+install "$(command -v micromamba)" "$root/usr/local/bin"
+install -D {,"$root"}/etc/ssl/certs/ca-certificates.crt
 rsync --archive --exclude /build --exclude /.git ./ "$root/bellwether"
 
 cat >"$root/commands.sh" <<'END'
-if [[ $1 ]]; then
-    DEBIAN_FRONTEND=noninteractive apt-get -qq install --no-install-recommends "${1/clang++/clang}" >/dev/null
-    export CXX=$1
-    "$CXX" --version
-fi
 cd /bellwether
+tools/install-toolchain.sh
 tools/demo.sh
 tools/test.sh
 cmake --preset dev >/dev/null # The two commands hide the warnings of CMake.
@@ -52,8 +50,8 @@ unshare --mount --pid --fork --kill-child sh -ec '
     mount -t proc proc "$1/proc"
     mount --rbind /dev "$1/dev"
     mount --rbind /sys "$1/sys"
-    exec chroot "$1" env -i HOME=/root PATH=/usr/sbin:/usr/bin bash -e /commands.sh "$2"
-' - "$root" "$compiler" 2>&1 | tee "$work/log"
+    exec chroot "$1" env -i HOME=/root PATH=/usr/local/bin:/usr/sbin:/usr/bin bash -e /commands.sh
+' - "$root" 2>&1 | tee "$work/log"
 if grep -E 'warning:|CMake Warning' "$work/log"; then
     echo "debian_test: the build has these warnings" >&2
     exit 1

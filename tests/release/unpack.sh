@@ -12,5 +12,6 @@ rm -rf "$folder"
 mkdir -p "$folder"
 tar -xf "$archive" -C "$folder" --strip-components 1
 # The job of the tests.
-cpu=${arch/amd64/x86_64}
-"${cpu/arm64/aarch64}-linux-gnu-g++" -std=c++20 -static -s -I. tests/system/only_one.cpp -o "$folder/only-one"
+source packaging/static/compilers.sh
+choose_compilers "$arch"
+"$CXX" -std=c++23 -static -s -I. tests/system/only_one.cpp -o "$folder/only-one"

@@ -25,7 +25,7 @@ for commit in "${commits[@]}"; do
     [[ $commit != "$(tail -n 1 tests/support/releases.txt)" ]] || flags+=' -O1'
     {
         cmake -G Ninja -S "$work/$commit" -B "$work/$commit/build" -DCMAKE_BUILD_TYPE=None -DBUILD_TESTING=OFF \
-            -DBELLWETHER_UNITY=ON -DCMAKE_CXX_COMPILER=clang++-16 -DCMAKE_CXX_FLAGS="$flags" &&
+            -DBELLWETHER_UNITY=ON -DCMAKE_CXX_COMPILER=clang++-22 -DCMAKE_CXX_FLAGS="$flags" &&
             cmake --build "$work/$commit/build" --parallel "$(nproc)" --target bellwetherd bellwether
     } >"$work/log" 2>&1 || { cat "$work/log" && exit 1; }
     mkdir -p "$directory/$commit"

@@ -1,6 +1,6 @@
 # Another project that takes the client from this repository, or from an installation: -DTAKE=subdirectory, fetch or package.
 # It is as inconvenient as one may be: an older standard, warnings as errors, and folders that are named like ours.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(host_project VERSION 7.8.9 LANGUAGES C CXX)
 
 set(CMAKE_CXX_STANDARD 17)

@@ -105,14 +105,16 @@ clean_up() {
     [[ $kept_lab ]] || rm -rf --one-file-system "$lab"
 }
 
-# What the boxes need of the repository. Its package.sh and release.sh have nothing left to do.
+# What the boxes need of the repository. Its scripts that install and build have nothing left to do.
 share() {
     local share=$lab/share
     rm -rf "${share:?}"/{source,bin,new.deb,old.*}
     mkdir -p "$share"/{bin,source/{tools,build/{archives,package}}}
     tar -C "$root" --exclude mesh.toml --exclude keys -c packaging client/{examples,python} tests/release/platforms |
         tar -C "$share/source" -x
-    for script in package release; do echo '#!/bin/sh' | install /dev/stdin "$share/source/tools/$script.sh"; done
+    for script in install-toolchain package release; do
+        echo '#!/bin/sh' | install /dev/stdin "$share/source/tools/$script.sh"
+    done
     (cd "$share/source/build/archives" && cp "$archive" . && sha256sum ./*.tar.gz >SHA256SUMS)
     [[ -z $package ]] || cp "$package" "$share/source/build/package/bellwether_new.deb"
     [[ -z $package ]] || cp "$package" "$share/new.deb"
