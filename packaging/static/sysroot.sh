@@ -58,6 +58,7 @@ unpack_sources() {
 
 # build_with_cmake SOURCE OPTION...
 build_with_cmake() {
+    local -x CMAKE_POLICY_VERSION_MINIMUM=3.5 # Debian's libzmq asks for a version that CMake no longer imitates.
     cmake -S "$1" -B "$1-build" -G Ninja --toolchain "$here/toolchain.cmake" -DCMAKE_BUILD_TYPE=None \
         -DCMAKE_INSTALL_PREFIX=/usr "-DCMAKE_INSTALL_LIBDIR=lib/$triplet" "${@:2}"
     DESTDIR=$sysroot cmake --build "$1-build" --target install
