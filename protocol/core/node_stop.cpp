@@ -21,11 +21,15 @@ bool has_waiting_call(const auto& elections) {
     return std::ranges::any_of(elections, has_one);
 }
 
-// A later lock does not put the stop off. Otherwise locks that overlap would put each stop off to its limit. But while
-// it keeps the next daemon away, only this one can start a call that waits (11.21).
+bool runs_job_or_older_lock(const Sessions& sessions, const DaemonStop& stop) {
+    return sessions.holds_lock() ? sessions.holder()->granted_at <= stop.asked_at() : sessions.runs_scheduled_job();
+}
+
+// A later lock does not put the stop off. Otherwise locks that overlap would put each stop off to its limit. But if one
+// outlasts the other work, it keeps the next daemon away, and only this one can start a call that waits (11.21).
 bool puts_stop_off(const Sessions& sessions, const DaemonStop& stop, const auto& elections) {
-    if (!sessions.holds_lock()) return sessions.runs_scheduled_job();
-    return sessions.holder()->granted_at <= stop.asked_at() || has_waiting_call(elections);
+    return runs_job_or_older_lock(sessions, stop) ||
+           (sessions.holds_lock() && sessions.holder()->granted_at <= stop.due_since() && has_waiting_call(elections));
 }
 
 }  // namespace
@@ -50,6 +54,8 @@ void Node::watch_stop() {
         stop.end_waits();
         wake_all();
     }
+    const auto comes_first = [&](const auto& entry) { return runs_job_or_older_lock(entry.second.sessions(), stop); };
+    stop.note_due(host_.now, std::ranges::none_of(elections_, comes_first));
     const auto is_awaited = [&](const auto& entry) { return puts_stop_off(entry.second.sessions(), stop, elections_); };
     if (stop.is_put_off() && (host_.now >= stop.waits_until() || std::ranges::none_of(elections_, is_awaited))) {
         stop.begin(host_.now);

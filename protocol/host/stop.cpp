@@ -34,6 +34,8 @@ bool DaemonStop::note_jobs(Time now, bool runs_job) {
     return std::exchange(waits_for_job_, waits) != waits;
 }
 
+void DaemonStop::note_due(Time now, bool is_due) { due_since_ = is_due ? std::min(due_since_, now) : never; }
+
 Time DaemonStop::next_deadline(Time now) const {
     if (now < jobs_until_) return jobs_until_;
     return now < waits_until_ ? waits_until_ : never;

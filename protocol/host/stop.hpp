@@ -19,12 +19,15 @@ public:
     void end_waits();
     // Returns whether that changes `waits_for_job`.
     bool note_jobs(Time now, bool runs_job);
+    // `is_due`: no job runs, and no lock that was held at the signal.
+    void note_due(Time now, bool is_due);
 
     [[nodiscard]] bool is_asked() const { return asked_at_ != never; }
     [[nodiscard]] bool is_put_off() const { return is_asked() && !has_begun(); }
     [[nodiscard]] bool has_begun() const { return began_at_ != never; }
     [[nodiscard]] bool ends_grace() const { return urgency_ == Urgency::ends_grace; }
     [[nodiscard]] Time asked_at() const { return asked_at_; }
+    [[nodiscard]] Time due_since() const { return due_since_; }
     [[nodiscard]] Time began_at() const { return began_at_; }
     [[nodiscard]] Reason reason() const { return reason_; }
 
@@ -45,6 +48,7 @@ private:
     enum class Urgency : std::uint8_t { none, begins, ends_jobs, ends_grace };
 
     Time asked_at_ = never;
+    Time due_since_ = never;
     Time began_at_ = never;
     Time jobs_until_ = long_ago;  // Running jobs and locks are asked to stop then.
     Time waits_until_ = long_ago;
