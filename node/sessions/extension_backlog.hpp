@@ -13,7 +13,7 @@ namespace bellwether::node {
 
 class ExtensionBacklog {
 public:
-    // The holder has said that it is alive, and perhaps that it `may_hang`. Returns the extension that it lacks.
+    // The holder has said something, perhaps that it `may_hang`. Returns the extension that it lacks.
     [[nodiscard]] std::optional<protocol::session::Extended> hear(bool may_hang) {
         may_hang_ |= may_hang;
         unanswered_ = 0;

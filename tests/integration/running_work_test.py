@@ -247,6 +247,33 @@ int main(int, char** argv) {
     }
 }"""
 
+    BUSY = """#include <sys/wait.h>
+#include <unistd.h>
+#include <bellwether/client/session.hpp>
+using namespace bellwether;
+int main(int, char** argv) {
+    zmq::context_t context;
+    client::Session session{context, argv[1], {.election = *protocol::ElectionName::parse("stock"), .is_lock = true}};
+    while (session.token() == protocol::Token{}) (void)session.next(std::chrono::seconds{1});
+    for (int step = 0; step < 24; ++step) {
+        const pid_t child = fork();
+        if (child == 0) _exit(usleep(500000));
+        session.hold(child);
+        while (waitpid(child, nullptr, WNOHANG) == 0) {
+            const auto event = session.next(std::chrono::milliseconds{10});
+            if (event && std::holds_alternative<client::Lost>(*event)) return 1;
+        }
+    }
+}"""
+
+    def test_a_holder_that_names_a_child_twice_a_second_keeps_its_lock(self):
+        program = self.linked(self.compiled("busy", self.BUSY))
+        a, = mesh = self.mesh("a", lease=2, start=False)
+        mesh.timing["heartbeat"] = "50ms"
+        mesh.give(mesh.file())
+        mesh.boot()
+        a.run(program, a.run_dir, timeout=60)
+
     def test_a_hung_holder_keeps_its_lock_even_through_the_stop_of_its_daemon(self):
         program = self.linked(self.compiled("hung", self.HUNG))
         a, b, _ = mesh = self.mesh("a b c", '[local]\nsession_timeout = "3s"', lease=2, start=False)
