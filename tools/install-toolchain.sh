@@ -39,5 +39,10 @@ for program in gcc cc g++ c++; do
         install /dev/stdin /usr/local/bin/$program
 done
 ln -sf $prefix/bin/{cmake,cpack,ctest,node,npm} /usr/local/bin
-cp $prefix/lib/{libstdc++.so.6,libgcc_s.so.1} /usr/local/lib
+install -D --target-directory "/usr/local/lib/$cpu-linux-gnu" $prefix/lib/{libstdc++.so.6,libgcc_s.so.1}
 ldconfig
+# Debian's clang 22, which the linters and sanitizers use, would take the older library of Debian's GCC.
+mkdir -p /usr/lib/llvm-22/bin
+target=$cpu-unknown-linux-gnu
+[[ $cpu != x86_64 ]] || target=x86_64-pc-linux-gnu
+printf -- '--gcc-install-dir=%s\n' $prefix/lib/gcc/*/* >"/usr/lib/llvm-22/bin/$target.cfg"
