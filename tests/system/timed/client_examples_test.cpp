@@ -50,7 +50,8 @@ private:
 
     void cmake(std::vector<std::string> arguments) {
         const fs::path output = directory_.path() / "output";
-        ChildProcess process{{.program = "/usr/bin/cmake", .arguments = std::move(arguments), .output = output}};
+        arguments.insert(arguments.begin(), "cmake");
+        ChildProcess process{{.program = "/usr/bin/env", .arguments = std::move(arguments), .output = output}};
         EXPECT_EQ(process.await_end(250s), 0) << last_lines_of(output, 30);
     }
 
