@@ -122,7 +122,8 @@ protocol::Frame reply_after_job(const std::string& type, const OrderOptions& opt
         if (!must_wait || client::now() >= give_up_at) return frame;
         if (reply->reason == "job_runs") {
             run::say_once(reply->text + "; waiting for its end");
-            if (reply->is_lock)
+            // The answer of a worker passes a voter, which does not learn what kind of work runs there.
+            if (reply->is_lock || (type.starts_with("drain") && !options.target.empty()))
                 run::say_once("note: a lock inside a service ends with that service, which this drain stops");
             run::say_once(do_not_wait_for_yourself);
             if (client::now() >= look_at) {
