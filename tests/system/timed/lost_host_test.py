@@ -11,6 +11,11 @@ UNDOING = re.compile(r"restore|start (the|its) daemon|start the missing voters,|
 
 
 class _Replacing(harness.TestCase):
+    def start_new(self, host, file):
+        """Until their first heartbeats come, a new daemon misses all voters."""
+        host.start(file=file)
+        until(lambda: "no_majority" not in host.cli("status", "--json", status=None).out, f"{host} hears the voters")
+
     def assert_sound_advice(self, hosts, new="d"):
         for host in hosts:
             for finding in host.cli("status", "--json", status=None).json["findings"]:
@@ -48,7 +53,7 @@ class ThePage(_Replacing):
         b.cli("undrain")
         self.assertIn("stop no other voter", d.cli("status", "--url", f"http://{b.settings['http']}", status=None).text)
         shutil.copy(a.home / "keys/d.secret", d.home / "keys")
-        d.start(file=file)
+        self.start_new(d, file)
 
         waiting = d.spawn("sh", "-ec", wait.replace("sudo ", ""))
 
@@ -82,7 +87,7 @@ class TwoOfFive(_Replacing):
             return new.cli("status", "--ready", status=None).status == 0
 
         for new in g, f:  # The ids do not decide which one is the last.
-            new.start(file=file)
+            self.start_new(new, file)
             until(lambda: is_ready(new), f"{new} is ready")
             ready.append(new)
         self.assertEqual(f.status()["voter_list"], list("cdefg"))
