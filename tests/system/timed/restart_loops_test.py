@@ -12,7 +12,7 @@ engine() {
     case "$FAULT: $* " in
         broken:*" drain "*) return 0 ;;
         unready:*" --ready "* | unready:*" rollout "*) [[ -z $has_replaced ]] ;;
-        *" exec "*) while [[ $1 != bellwether ]]; do shift; done; "$@" ;;
+        *" exec "*) while [[ $1 != bellwether && $1 != sh ]]; do shift; done; "$@" ;;
         *" up "* | *" delete "*) has_replaced=yes; echo "replaces $voter"; bellwether undrain; command sleep 3 ;;
     esac
 }
