@@ -59,8 +59,8 @@ export interface LeadOptions extends Options {
   stuckAfter?: number;
   /**
    * Ends the process after `stuckAfter`, before the leadership is given up, with status 121 and without any clean-up.
-   * It uses SIGKILL in a worker thread, while the event loop is blocked, or while a call to a file system or a resolver
-   * is under way, because an exit would not end the process then.
+   * It uses SIGKILL in a worker thread, while the event loop is blocked, under `--permission`, and without `/bin/sh`,
+   * because an exit may not end the process then.
    */
   exitWhenStuck?: boolean;
   /**

@@ -244,7 +244,7 @@ class NodeJs(packages.NodeJs, Pace, Exceptions, Cancellation, harness.TestCase):
                 "{ stuckAfter: 500, exitWhenStuck: true })")
         service = self.start(node, program=["node", "-e", code, ROOT / "client/node", pipe])
         node.grant(600)
-        self.assert_ends(service, -9, "ending the process")
+        self.assert_ends(service, 121, "ending the process")
 
     def test_release_on_error_covers_no_cancellation(self):
         for work, end in (("timers.setTimeout(1, 0, { signal: AbortSignal.abort() })", "1"),
