@@ -242,8 +242,10 @@ int main(int, char** argv) {
     while (session.token() == protocol::Token{}) (void)session.next(std::chrono::seconds{1});
     std::cout << "begins" << std::endl;
     while (access(argv[2], F_OK) != 0) usleep(10000);
-    while (const auto event = session.next({})) {
-        if (std::holds_alternative<client::Lost>(*event)) return 1;
+    for (;;) {
+        const auto event = session.next(std::chrono::seconds{1});
+        if (event && std::holds_alternative<client::Lost>(*event)) return 1;
+        if (event && std::holds_alternative<client::Revoke>(*event)) return 0;
     }
 }"""
 
