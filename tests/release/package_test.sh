@@ -101,6 +101,9 @@ job() {
 }
 token=0
 job
+# The exception crosses from a library of Debian into the C++ library that the program has brought.
+echo 'cluster = [' >"$root/packages/broken.toml"
+[[ $(inside bellwether check /packages/broken.toml 2>&1) == *"not TOML"* ]] || fail "a broken file is not explained"
 echo "== Upgrading, and going back"
 apt_get install --yes /packages/next.deb
 job
