@@ -23,15 +23,21 @@ without a central server. Can run a command on the leader only.
 set(CPACK_DEBIAN_HOST_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_HOST_PACKAGE_DEPENDS "systemd-standalone-sysusers | systemd")  # Either creates the user.
 set(CPACK_DEBIAN_HOST_PACKAGE_SUGGESTS "python3")  # For the scripts that test a mesh.
-set(CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA conffiles postinst prerm postrm triggers)
-list(TRANSFORM CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA PREPEND ${PROJECT_SOURCE_DIR}/packaging/debian/)
-set(preinst ${PROJECT_BINARY_DIR}/generated/preinst)
-file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/generated)
+# CPack's own strict permissions would make `triggers` executable, which Debian forbids.
+set(control ${PROJECT_BINARY_DIR}/generated/control)
+set(readable OWNER_READ OWNER_WRITE GROUP_READ WORLD_READ)
+set(executable ${readable} OWNER_EXECUTE GROUP_EXECUTE WORLD_EXECUTE)
+foreach(name IN ITEMS conffiles triggers)
+    configure_file(packaging/debian/${name} ${control}/${name} COPYONLY FILE_PERMISSIONS ${readable})
+endforeach()
+foreach(name IN ITEMS postinst prerm postrm)
+    configure_file(packaging/debian/${name} ${control}/${name} COPYONLY FILE_PERMISSIONS ${executable})
+endforeach()
 execute_process(COMMAND sh packaging/standalone.sh packaging/debian/preinst WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}
-                OUTPUT_FILE ${preinst} COMMAND_ERROR_IS_FATAL ANY)
+                OUTPUT_FILE ${control}/preinst COMMAND_ERROR_IS_FATAL ANY)
+file(CHMOD ${control}/preinst PERMISSIONS ${executable})
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS packaging/debian/preinst packaging/old_daemons.sh)
-list(APPEND CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA ${preinst})
-set(CPACK_DEBIAN_HOST_PACKAGE_CONTROL_STRICT_PERMISSION ON)
+file(GLOB CPACK_DEBIAN_HOST_PACKAGE_CONTROL_EXTRA ${control}/*)
 
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_NAME libbellwether-dev)
 set(CPACK_DEBIAN_DEVELOPMENT_PACKAGE_SECTION libdevel)
