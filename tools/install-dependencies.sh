@@ -199,7 +199,7 @@ install_cross_compiler() {
     command -v micromamba || { echo "the compiler for $arch needs micromamba" && return 1; }
     "${as_root[@]}" "$(command -v micromamba)" create --quiet --yes --prefix "$cross_compilers" \
         --channel conda-forge "gxx_impl_linux-${platforms[$arch]}>=15" || return
-    # That file adds a search path for libraries, with which a static program crashes at its start.
+    # Its file `specs` adds a search path for libraries, with which a static program crashes at its start.
     "${as_root[@]}" rm -f "$cross_compilers"/lib/gcc/*/*/specs
 }
 

@@ -31,7 +31,7 @@ prefix=/opt/bellwether-toolchain cpu=$(uname -m)
 umask 022
 micromamba create --quiet --yes --prefix $prefix --channel conda-forge \
     "gxx_impl_linux-${cpu/x86_64/64}=16" cmake=4.4 nodejs=26
-# With that file, each program would look for all its libraries in this folder first.
+# With the file `specs`, each program would look for all its libraries in this folder first.
 rm -f $prefix/lib/gcc/*/*/specs
 for program in gcc cc g++ c++; do
     # The compiler takes Debian's headers and libraries, and not those that came with it.

@@ -43,7 +43,7 @@ unpack_packages() {
     # Debian's CMake package of toml++ names its shared library. The headers alone will do.
     echo 'add_library(tomlplusplus::tomlplusplus INTERFACE IMPORTED)' \
         >"$libraries/cmake/tomlplusplus/tomlplusplusConfig.cmake"
-    # A compiler has no fixed place for its licence. Debian's notice for GCC has it, with the exception for its libraries.
+    # GCC may come from anywhere, so this takes Debian's notice, which has the same licence and runtime exception.
     note gcc "$("$CXX" -dumpfullversion)" /usr/share/doc/libgcc-s1/copyright
 }
 
@@ -58,7 +58,7 @@ unpack_sources() {
 
 # build_with_cmake SOURCE OPTION...
 build_with_cmake() {
-    local -x CMAKE_POLICY_VERSION_MINIMUM=3.5 # Debian's libzmq asks for a version that CMake no longer imitates.
+    local -x CMAKE_POLICY_VERSION_MINIMUM=3.5 # Debian's libzmq names a minimum that CMake 4 refuses.
     cmake -S "$1" -B "$1-build" -G Ninja --toolchain "$here/toolchain.cmake" -DCMAKE_BUILD_TYPE=None \
         -DCMAKE_INSTALL_PREFIX=/usr "-DCMAKE_INSTALL_LIBDIR=lib/$triplet" "${@:2}"
     DESTDIR=$sysroot cmake --build "$1-build" --target install
