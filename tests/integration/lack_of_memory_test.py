@@ -226,7 +226,8 @@ class ALostFrame(_Host):
 
     def test_the_daemon_exits_if_it_can_send_only_a_part_of_a_message(self):
         holder = self.session("orders").until("granted")
-        self.memory.fail(call="later part")
+        # libzmq reports each new or closed connection in two parts, and would swallow the failure.
+        self.memory.fail(call="later part", library="bellwetherd")
         self.a.until_exit(1)
         self.assertIn("a message could be sent only in part", self.a.log())
         self.assertEqual(len(holder.got("granted")), 1)
