@@ -63,3 +63,5 @@ endif()
 
 # Debug leaves too little inlining for the millions of steps of a simulation.
 set(flags_of_simulation $<$<CONFIG:Debug>:-O1>)
+# Most of a daemon's memory is its code. The parts that read its options and its file run once, and halve with -Os.
+set(flags_of_start $<$<CONFIG:Release>:-Os>)
