@@ -93,7 +93,7 @@ Records last_runs_before(const SecondCall& call) {
         return !is_regular_run(run) || !run->has_started() || run->slot.name().first >= call.slot.name().first;
     });
     std::ranges::sort(runs, std::greater<>{}, time_of_call);
-    runs.resize(std::min(runs.size(), runs_for_a_habit));
+    if (runs.size() > runs_for_a_habit) runs.resize(runs_for_a_habit);
     return runs;
 }
 
