@@ -21,7 +21,7 @@ for commit in "${commits[@]}"; do
     git archive "$commit" | tar -x -C "$work/$commit"
     # With clang and without optimisation, which takes a third of the time. Only the last release needs some, because
     # it has to carry a mesh with a full past.
-    flags=-w
+    flags="${CXXFLAGS:-} -w"
     [[ $commit != "$(tail -n 1 tests/support/releases.txt)" ]] || flags+=' -O1'
     {
         cmake -G Ninja -S "$work/$commit" -B "$work/$commit/build" -DCMAKE_BUILD_TYPE=None -DBUILD_TESTING=OFF \
