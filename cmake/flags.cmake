@@ -64,4 +64,5 @@ endif()
 # Debug leaves too little inlining for the millions of steps of a simulation.
 set(flags_of_simulation $<$<CONFIG:Debug>:-O1>)
 # Most of a daemon's memory is its code. The parts that read its options and its file run once, and halve with -Os.
+# The health checks and the wrappers of system calls share that library, and spend their time in the kernel.
 set(flags_of_start $<$<CONFIG:Release>:-Os>)
