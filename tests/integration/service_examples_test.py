@@ -84,15 +84,18 @@ class _Example(harness.TestCase):
         def until_both_stand():
             until(lambda: all(len(node.election(election).get("candidates", [])) == 2 for node in mesh), "both stand")
 
+        def until_a_slow_step_runs():
+            since = harness.now()
+            slow.touch()
+            until(lambda: any(line.word == "work" and line.at > since for line in job.lines()), "a slow step runs")
+
         programs = {leader: start(leader)}
         job.working(on=leader)
         for end in "transfer", signal.SIGTERM, signal.SIGINT:
             programs[standby] = programs.get(standby) or start(standby)
             until_both_stand()
             job.working(on=leader)
-            since = harness.now()
-            slow.touch()
-            until(lambda: any(line.word == "work" and line.at > since for line in job.lines()), "a slow step runs")
+            until_a_slow_step_runs()
             if end == "transfer":
                 ending = leader.spawn("bellwether", "transfer", standby.name, "--election", election)
             else:
@@ -111,7 +114,9 @@ class _Example(harness.TestCase):
             os.killpg(waiting.pid, end)  # As from systemd, or from a terminal.
             waiting.wait()
             until(lambda: len(leader.election(election)["candidates"]) == 1, "the standby has left")
+        until_a_slow_step_runs()  # Java throws if the signal hits a step that is just starting, and that is a failure.
         os.killpg(programs[leader].pid, signal.SIGINT)
+        slow.unlink()
         programs[leader].wait()
         until(lambda: not leader.leads(election), "the leader has left")
         self.assert_clean(mesh, election)
