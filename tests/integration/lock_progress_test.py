@@ -42,7 +42,7 @@ int main(int, char** argv) {
 
 
 class NestedInCpp(Compiling):
-    def test_threads_hold_up_no_drain_and_no_restart_and_the_last_release_ignores_the_mark(self):
+    def test_threads_hold_up_no_drain_and_no_restart_and_work_with_the_last_release(self):
         program = self.linked(self.compiled("threads", THREADS_IN_CPP))
         mesh = self.mesh(config='[local]\nsession_timeout = "1h"', workers=1)
         worker = mesh.worker("one")
