@@ -42,6 +42,11 @@ ip link set lo up
 mount -t tmpfs -o mode=755 tmpfs "$PWD"
 cd "$PWD"
 {}
+# tools/install-toolchain.sh puts the libraries of the compiler there, and only the loader's cache leads to them.
+for folder in /usr/local/lib/*-linux-gnu; do
+    [ ! -d $folder ] || mount --mkdir --bind -o ro $folder .$folder
+done
+cp /etc/ld.so.cache etc
 mkdir -p proc dev run tmp root old archive
 for folder in dev run tmp root; do mount -t tmpfs -o mode=755 tmpfs $folder; done
 cp -a /dev/null /dev/zero /dev/full /dev/random /dev/urandom /dev/tty dev/
