@@ -4,7 +4,6 @@
 #include <chrono>
 #include <cstdio>
 #include <exception>
-#include <new>
 #include <stdexcept>
 #include <string>
 #include <variant>
@@ -180,7 +179,10 @@ int bw_session_hold(bw_session* session, uint32_t pid) {
     return said([&] { return session->session.hold(pid); }) ? 1 : 0;
 }
 
-bw_guard* bw_session_guard(const bw_session* session) { return new (std::nothrow) bw_guard{session->session.guard()}; }
+bw_guard* bw_guard_open(const bw_session* session, uint64_t granted_token) {
+    return made(nullptr, 0, [&] { return new bw_guard{session->session.guard({granted_token})}; });
+}
 void bw_guard_close(bw_guard* guard) { delete guard; }
 int bw_guard_may_act(const bw_guard* guard) { return guard->guard.may_act() ? 1 : 0; }
 uint64_t bw_guard_token(const bw_guard* guard) { return guard->guard.token().value; }
+uint64_t bw_guard_granted_token(const bw_guard* guard) { return guard->guard.granted_token().value; }

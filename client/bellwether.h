@@ -83,14 +83,18 @@ BW_EXPORT void bw_session_resign(bw_session* session);
  * does not stand at present. */
 BW_EXPORT int bw_session_hold(bw_session* session, uint32_t pid);
 
-/* Acting. Any thread may use a guard, until it is closed, and also after its session was closed. */
+/* Acting. A guard is the right to act under one token: once it has said no, it says no for good. Any thread may use a
+ * guard, until it is closed, and also after its session was closed. */
 
 typedef struct bw_guard bw_guard;
 
-BW_EXPORT bw_guard* bw_session_guard(const bw_session* session); /* NULL if no memory is left. */
+/* Open a new guard at each BW_GRANTED, with the token of that event. NULL if the token is 0, or no memory is left. */
+BW_EXPORT bw_guard* bw_guard_open(const bw_session* session, uint64_t granted_token);
 BW_EXPORT void bw_guard_close(bw_guard* guard);
 BW_EXPORT int bw_guard_may_act(const bw_guard* guard);
 BW_EXPORT uint64_t bw_guard_token(const bw_guard* guard); /* 0 if this process may not act. */
+/* It never changes, so the last step has it after BW_REVOKE, too. */
+BW_EXPORT uint64_t bw_guard_granted_token(const bw_guard* guard);
 
 #ifdef __cplusplus
 }

@@ -54,5 +54,6 @@ void Connection::wait(std::chrono::milliseconds span) {
 
 bool Connection::has_message() const { return (events_of(socket_) & ZMQ_POLLIN) != 0; }
 bool Connection::is_lost() const { return has_lost_frame_ || (events_of(socket_) & ZMQ_POLLOUT) == 0; }
+bool Connection::has_news() const { return has_lost_frame_ || events_of(socket_) != ZMQ_POLLOUT; }
 
 }  // namespace bellwether::client

@@ -34,6 +34,9 @@ public:
     // on, so make a new connection.
     [[nodiscard]] bool is_lost() const;
 
+    // has_message() or is_lost(), in one look.
+    [[nodiscard]] bool has_news() const;
+
     // Readable when one of the answers above may have changed. Edge-triggered.
     [[nodiscard]] int fd() const { return socket_.get(zmq::sockopt::fd); }
 

@@ -9,9 +9,15 @@
 //     node.revoke({1001}, Reason::drain, 2s);
 //     ASSERT_TRUE(node.await<session::Revoked>());
 //
+// A program with several sessions, as for shards or an inner lock, is served through election():
+//
+//     ASSERT_TRUE(node.election("orders-3").await<session::Campaign>());
+//     node.election("orders-3").grant({1001}, 10s);
+//
 // A thread of its own answers everything that needs no decision: it challenges and accepts each session, confirms
 // processes that a session names, sends the last announcements to new subscribers, and answers `status` according to
-// what it has said. It refuses other requests.
+// what it has said. It refuses other requests. It tells a call of lock() that the lock is held while another session
+// has a token, or announce() has named another host.
 #pragma once
 
 #include <algorithm>
@@ -23,8 +29,11 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
+#include <string_view>
 #include <thread>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -51,18 +60,32 @@ public:
     // Returns nothing if none comes in time. A Campaign is reported once its session has joined.
     template <class Message>
     std::optional<Message> await(std::chrono::milliseconds timeout = std::chrono::seconds{10}) {
-        std::unique_lock lock{mutex_};
-        const std::chrono::milliseconds longest = std::chrono::years{100};  // milliseconds::max() would overflow.
-        const auto deadline = std::chrono::steady_clock::now() + std::min(timeout, longest);
-        for (;;) {
-            while (!heard_.empty()) {
-                const auto message = std::move(heard_.front());
-                heard_.pop_front();
-                if (const auto* wanted = std::get_if<Message>(&message)) return *wanted;
-            }
-            if (changed_.wait_until(lock, deadline) == std::cv_status::timeout && heard_.empty()) return std::nullopt;
-        }
+        return await_in<Message>(std::nullopt, timeout);
     }
+
+    // The same functions for the sessions of one election. A grant goes to the oldest that waits, a message about a
+    // token to its holder, and any other to the newest.
+    class Election {
+    public:
+        template <class Message>
+        std::optional<Message> await(std::chrono::milliseconds timeout = std::chrono::seconds{10}) const {
+            return node_->await_in<Message>(name_, timeout);
+        }
+        void grant(protocol::Token token, protocol::Duration span) const;
+        void extend(protocol::Token token, protocol::Duration span) const;
+        void revoke(protocol::Token token, protocol::Reason reason, protocol::Duration span) const;
+        void refuse(const std::string& reason, const std::string& text = "") const;
+        void say(const protocol::session::FromNode& message) const;
+
+    private:
+        friend class FakeNode;
+        Election(FakeNode& node, std::optional<protocol::ElectionName> name) : node_{&node}, name_{name} {}
+
+        FakeNode* node_;
+        std::optional<protocol::ElectionName> name_;  // Nothing: the session that campaigned last.
+    };
+    // A shard has a name such as "orders-3". Throws std::invalid_argument if that is no name of an election.
+    [[nodiscard]] Election election(std::string_view name);
 
     // Messages of a node to the session. A deadline is `span` from now.
     void grant(protocol::Token token, protocol::Duration span);
@@ -81,14 +104,44 @@ public:
 private:
     using Parts = std::vector<protocol::Frame>;
 
+    struct Peer {
+        protocol::Frame routing_id;
+        protocol::session::Campaign campaign;
+        protocol::ElectionName election;  // Of a shard: its own name.
+        std::uint64_t number{};  // 0 until it has joined.
+        std::optional<protocol::session::Granted> granted{};
+        bool revoking{};
+        bool knows_holder{};
+    };
+    struct Heard {
+        protocol::ElectionName election;
+        protocol::session::FromProcess message;
+    };
+
+    template <class Message>
+    std::optional<Message> await_in(std::optional<protocol::ElectionName> election, std::chrono::milliseconds timeout) {
+        const std::chrono::milliseconds longest = std::chrono::years{100};  // milliseconds::max() would overflow.
+        const auto deadline = std::chrono::steady_clock::now() + std::min(timeout, longest);
+        while (const auto message = next_heard(election, deadline)) {
+            if (const auto* wanted = std::get_if<Message>(&*message)) return *wanted;
+        }
+        return std::nullopt;
+    }
+    std::optional<protocol::session::FromProcess> next_heard(std::optional<protocol::ElectionName> election,
+                                                             std::chrono::steady_clock::time_point deadline);
+
     void serve();
     void serve_process();
     void serve_request(Parts parts);
     void serve_subscriber();
-    void answer(const protocol::session::FromProcess& message);
-    void note(const protocol::session::FromNode& said);
+    void answer(const protocol::Frame& routing_id, const protocol::session::FromProcess& message);
+    void welcome(Peer& peer);
+    void say_in(std::optional<protocol::ElectionName> election, const protocol::session::FromNode& message);
+    [[nodiscard]] Peer* receiver_of(const protocol::ElectionName& election, const protocol::session::FromNode& message);
+    void tell(const protocol::Frame& routing_id, const protocol::session::FromNode& message);
+    void tell_of_holders();
     [[nodiscard]] protocol::Status status() const;
-    [[nodiscard]] protocol::ElectionStatus status_of_election() const;
+    [[nodiscard]] protocol::ElectionStatus status_of_election(const protocol::ElectionName& name) const;
     void send_queued();
     void queue(bool to_subscribers, Parts parts);
 
@@ -100,14 +153,12 @@ private:
 
     std::mutex mutex_;  // Protects the members below.
     std::condition_variable changed_;
-    std::deque<protocol::session::FromProcess> heard_;
+    std::deque<Heard> heard_;
     std::deque<std::pair<bool, Parts>> queued_;
     std::map<std::string, protocol::Frame> announced_;  // The last announcement of each topic.
-    std::optional<protocol::session::Campaign> joining_;
-    std::optional<protocol::ElectionName> stands_in_;  // Election of the session.
-    std::optional<protocol::session::Granted> granted_;  // The session's current grant.
-    bool revoking_{};
-    protocol::Frame session_;  // Routing id of the session.
+    std::set<protocol::ElectionName> led_elsewhere_;
+    std::vector<Peer> peers_;  // In the order of their campaigns, until they resign or are refused.
+    protocol::Frame session_;  // Routing id of the session that campaigned last.
     std::uint64_t sessions_{};
     std::uint64_t announcements_{};
     std::string turned_away_;

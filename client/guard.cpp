@@ -31,14 +31,19 @@ std::shared_ptr<Content> new_page() {
 }  // namespace
 
 bool Guard::may_act() const noexcept {
-    for (;;) {
+    while (content_) {
         // Read the clock last: if the thread is paused before that, the answer is never a late true.
-        const Time until{Duration{content_->valid_until_ns.load(std::memory_order_acquire)}};
+        std::int64_t until_ns = content_->valid_until_ns.load(std::memory_order_acquire);
+        const Time until{Duration{until_ns}};
         const Time clock{Duration{content_->clock_ns.load(std::memory_order_relaxed)}};
         const Time time = now();
-        if (time < until) return clock <= time;
-        if (until == Time{} || !wait_for_session(until, time)) return false;
+        if (until_ns == 0) break;
+        if (clock <= time && time < until) return true;
+        if (time >= until && wait_for_session(until, time)) continue;
+        // Either this no comes first, and no extension follows it, or an extension does, and the loop reads that.
+        if (content_->valid_until_ns.compare_exchange_strong(until_ns, 0)) break;
     }
+    return false;
 }
 
 // After a stall of the process, this thread may run before the one that reads the extensions. Waits until that one has
@@ -58,40 +63,41 @@ bool Guard::wait_for_session(Time passed, Time time) const noexcept {
     return true;
 }
 
-Token Guard::token() const noexcept {
-    for (;;) {
-        const Token token{content_->token.load(std::memory_order_acquire)};
-        if (!may_act()) return Token{};
-        // Tokens only increase, so if the token is the same before and after the check, the deadline belonged to it.
-        if (content_->token.load(std::memory_order_relaxed) == token.value) return token;
-    }
-}
-
 Time Guard::valid_until() const noexcept {
-    return Time{Duration{content_->valid_until_ns.load(std::memory_order_acquire)}};
+    return Time{Duration{content_ ? content_->valid_until_ns.load(std::memory_order_acquire) : 0}};
 }
 
-Mandate::Mandate() : content_{new_page()} {}
 Mandate::~Mandate() { withdraw(); }
 
 void Mandate::give(Token token, Time clock, Time valid_until) {
-    if (content_->token.load(std::memory_order_relaxed) != token.value) {
+    const std::int64_t until_ns = valid_until.time_since_epoch().count();
+    if (!is_for(token)) {
         withdraw();
-        content_->token.store(token.value, std::memory_order_release);
+        content_ = new_page();
+        content_->token = token.value;
+        content_->valid_until_ns = until_ns;
     }
     content_->clock_ns.store(clock.time_since_epoch().count(), std::memory_order_relaxed);
-    set_deadline(valid_until);
+    if (std::int64_t last = content_->valid_until_ns; last != 0)
+        content_->valid_until_ns.compare_exchange_strong(last, until_ns);
+    wake_guards();
 }
 
-void Mandate::withdraw() { set_deadline(Time{}); }
+void Mandate::withdraw() {
+    if (!content_) return;
+    content_->valid_until_ns = 0;
+    wake_guards();
+    content_.reset();
+}
 
-void Mandate::set_deadline(Time valid_until) {
-    content_->valid_until_ns.store(valid_until.time_since_epoch().count(), std::memory_order_release);
+void Mandate::wake_guards() {
     ++content_->changes;
     const bool is_awaited = content_->waits_until_ns.exchange(0) != 0;
     if (is_awaited) ::syscall(SYS_futex, &content_->changes, FUTEX_WAKE_PRIVATE, INT_MAX);
 }
 
-void Mandate::let_guards_wait(Duration patience) { content_->patience_ns = patience.count(); }
+void Mandate::let_guards_wait(Duration patience) {
+    if (content_) content_->patience_ns = patience.count();
+}
 
 }  // namespace bellwether::client

@@ -77,12 +77,12 @@ std::string joined(const std::vector<fs::path>& paths) {
     return text;
 }
 
-NotFound several(const std::vector<fs::path>& candidates) {
+NotFound several(const std::vector<fs::path>& candidates, const Wanted& wanted) {
     std::string names;
     for (const fs::path& candidate : candidates) names += (names.empty() ? "" : ", ") + name_of(candidate);
     return {.why = NotFound::Why::ambiguous,
-            .text = "several nodes are on this host: " + names + "; choose one, for example with --run-dir " +
-                    candidates.front().string()};
+            .text = "several nodes are on this host: " + names + "; choose one, for example with " +
+                    std::string{wanted.option} + ' ' + candidates.front().string()};
 }
 
 NotFound forbidden(const fs::path& closed, const Wanted& wanted) {
@@ -170,7 +170,7 @@ std::variant<fs::path, NotFound> locate(const Wanted& wanted) {
     if (candidates.size() == 1 || (wanted.any && !candidates.empty() && are_of_one_mesh(candidates))) {
         return candidates.front();
     }
-    if (!candidates.empty()) return several(candidates);
+    if (!candidates.empty()) return several(candidates, wanted);
     // If the node's own directory may not be read, return it: a request to it fails with the right explanation.
     const auto likely =
         std::find_if(closed.begin(), closed.end(), [&](const fs::path& dir) { return is_wanted(dir, wanted); });
@@ -180,7 +180,8 @@ std::variant<fs::path, NotFound> locate(const Wanted& wanted) {
     }
     if (!closed.empty()) return forbidden(likely == closed.end() ? closed.front() : *likely, wanted);
     // Daemons with another run directory are not searched for.
-    const std::string hint = wanted.run_dir ? "" : "; if it runs elsewhere, name its directory with --run-dir";
+    const std::string hint =
+        wanted.run_dir ? "" : "; if it runs elsewhere, name its directory with " + std::string{wanted.option};
     return NotFound{.why = NotFound::Why::none,
                     .text = "no " + wanted_name(wanted) + " at or below " + joined(bases) + hint};
 }

@@ -5,6 +5,7 @@
 #include <filesystem>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <variant>
 #include <vector>
 
@@ -16,6 +17,7 @@ struct Wanted {
     std::optional<std::string> cluster;
     std::optional<std::string> node;
     bool any{};  // Of several nodes of one mesh, the first that runs will do.
+    std::string_view option = "--run-dir";  // How a user of this program gives `run_dir`, for the text of NotFound.
 };
 
 struct NotFound {

@@ -1,5 +1,6 @@
 // Lets a process stand for leadership through the daemon of its host. The daemon grants it a token, extends the
-// deadline while the process leads, and asks it to stop before another process may begin.
+// deadline while the process leads, and asks it to stop before another process may begin. This is for programs with an
+// event loop of their own. All others have the calls of <bellwether/bellwether.hpp>.
 //
 //     client::Session session{context, run_dir, {.election = *ElectionName::parse("backups")}};
 //     while (auto event = session.next(1s)) std::visit(Overloaded{...}, *event);
@@ -25,7 +26,13 @@
 #include "client/guard.hpp"
 #include "protocol/messages/session_messages.hpp"
 
+namespace bellwether::calls {
+class Seat;
+}
+
 namespace bellwether::client {
+
+class Alarm;
 
 // Events that next() returns. `Granted`: begin. `Extended`: go on, until the new deadline. `Revoke`: stop and then call
 // revoked(), before `deadline`. `Refused`: this session is over, and `text` says what would be right. `Announcement`:
@@ -37,8 +44,8 @@ using protocol::session::Joined;
 using protocol::session::Refused;
 using protocol::session::Revoke;
 
-// Stop at once: the deadline has passed without an extension, or the daemon no longer knows this session. No answer is
-// expected. The session stands again by itself.
+// Stop at once: the deadline has passed without an extension, a Guard has found it passed, or the daemon no longer
+// knows this session. No answer is expected. The session stands again by itself.
 struct Lost {
     protocol::Token token{};
     friend bool operator==(const Lost&, const Lost&) = default;
@@ -48,7 +55,7 @@ struct Lost {
 // itself. A token that it holds is valid until its deadline.
 struct Waiting {
     std::string text{};
-    std::string reason{};  // The daemon's word for it, if it has refused the session for the present.
+    std::string reason{};  // The word of a refusal for the present, or "clock" if the grants come too late.
     std::string cause{};  // The daemon's word, if the session stands: a reason of `pending` in docs/sessions.md.
     friend bool operator==(const Waiting& a, const Waiting& b) { return a.text == b.text; }
 };
@@ -72,16 +79,18 @@ public:
     Session& operator=(const Session&) = delete;
 
     // Waits up to `timeout` for the next event; with 0 it does not wait. Returns nothing if there was no event, or if a
-    // signal interrupted the wait. Only a lock or a job whose deadline has passed waits up to 0.25 s in any case.
+    // signal interrupted the wait. Only a lock or a job whose deadline has passed waits up to 0.25 s in any case,
+    // unless never_wait() was called.
     [[nodiscard]] std::optional<SessionEvent> next(std::chrono::milliseconds timeout);
 
     // For an event loop: readable when next() should be called, also because time has passed. The descriptor stays the
     // same for the whole life of the session. It is edge-triggered: call next(0ms) until it returns nothing, once at
     // the start and then each time the descriptor becomes readable.
-    [[nodiscard]] int fd() const { return poller_; }
+    [[nodiscard]] int fd() const;
 
-    // For other threads; a Guard may outlive the session.
-    [[nodiscard]] Guard guard() const { return mandate_.guard(); }
+    // The right to act under the token of a Granted, for other threads. Take a new Guard at each Granted. Throws
+    // std::invalid_argument for the token 0, whose Guard would never say yes.
+    [[nodiscard]] Guard guard(protocol::Token granted) const;
 
     // The token with which this process may act now; 0 if there is none.
     [[nodiscard]] protocol::Token token() const { return holding_ ? holding_->token : protocol::Token{}; }
@@ -95,20 +104,23 @@ public:
     // order that caused it, `bellwether why` and `bellwether status` then say so.
     void note_kill(protocol::Duration after) { killed_after_ = after; }
 
-    // Ends the session: the process neither acts nor stands any more, and another one may lead at once.
-    void resign();
+    // Ends the session: the process neither acts nor stands any more, and another one may lead at once. The holder of a
+    // lock waits for the daemon as in ended(), and gets the same result.
+    bool resign();
     // The same after the work was killed, because its lease was not extended in time. `bellwether why` then says so.
     // Waits until the daemon has read that, for 2 s at most.
     void resign_late();
 
     // With Campaign::once, call started() when the job has begun: the calls on other hosts wait for that. Call ended()
     // in place of resign() if the job has run to its end; 0 is success. Both ways to end such a session wait until
-    // the daemon has read them, for 2 s at most.
+    // the daemon has read them, for 2 s at most. They return whether it has accepted the end; if not, the mesh may take
+    // the work for interrupted.
     // With Campaign::reports_start, call started() when the work gives its first sign of life with a new token.
     void started();
-    void ended(std::uint8_t exit_status);
-    void ended(std::uint8_t exit_status, protocol::session::Failure failure);
-    // For a process that goes on, with many sessions on one thread: no end of this one waits for the daemon.
+    bool ended(std::uint8_t exit_status);
+    bool ended(std::uint8_t exit_status, protocol::session::Failure failure);
+    // For a process that goes on, with many sessions on one thread: neither next(0ms) nor an end of this one waits for
+    // the daemon. So each end returns false.
     void never_wait() { waits_for_daemon_ = false; }
 
     // In place of revoked() and resign(), if the job has not started: its slot is free again, for this call or another.
@@ -129,25 +141,38 @@ public:
     void change_priority(protocol::Priority priority);
 
     // True after resign() or a final refusal: no more events will come.
-    [[nodiscard]] bool is_over() const { return stage_ == Stage::over; }
+    [[nodiscard]] bool is_over() const { return stage_ >= Stage::leaving; }
 
 private:
     friend class SessionBundle;
+    friend class calls::Seat;
 
     enum class Stage : std::uint8_t {
         apart,  // Not connected; tries again at due_.
         joining,  // Waits for the daemon to accept it; gives up at due_.
         joined,  // Tells the daemon at due_ that it is alive; never while a bundle does that.
+        leaving,  // Has resigned, and waits until due_ for the daemon to accept that.
         over,
     };
+    enum class Receipt : std::uint8_t { none, accepted, refused };  // The daemon's answer to the end of the session.
     struct Holding {
         protocol::Token token;
         protocol::Time valid_until;
         bool stopping{};
+        bool is_lost{};  // Only in a seat, which keeps the token until its work has returned.
         // Of a lock or a job: how long this process must have run before it concludes that no extension has come.
         protocol::Duration time_to_read{};
         protocol::Time reads_since = protocol::never;  // When it first ran within that time before `valid_until`.
     };
+
+    // The session of a seat shares its poller, and never blocks. The seat knows when the work has returned, so that
+    // session neither gives a lost token back nor connects again by itself.
+    Session(zmq::context_t& context, std::filesystem::path run_dir, protocol::session::Campaign campaign,
+            std::unique_ptr<Alarm> alarm, bool is_of_seat);
+    // Says how the run has ended, and keeps the token.
+    void report_end(const protocol::session::Resign& end);
+    [[nodiscard]] bool is_cut_off() const { return stage_ == Stage::apart && due_ == protocol::never; }
+    [[nodiscard]] bool awaits_receipt() const { return stage_ == Stage::leaving || report_due_ != protocol::never; }
 
     std::optional<SessionEvent> step();
     std::optional<SessionEvent> receive();
@@ -156,6 +181,7 @@ private:
     std::optional<SessionEvent> connect(protocol::Time time);
     std::optional<SessionEvent> come_apart(protocol::Time time, std::string why, std::string reason = "");
     std::optional<SessionEvent> expire(protocol::Time time);
+    SessionEvent lose();
     [[nodiscard]] protocol::Time next_look_at_deadline() const;
     void note_deadline(protocol::Time clock, protocol::Time valid_until);
 
@@ -179,10 +205,11 @@ private:
     void rely_on_bundle(bool relies);
     [[nodiscard]] bool take_from_bundle(const Extended& extended);  // False if it does not hold that token.
 
-    void end_with(protocol::session::Resign last_message);
+    bool end_with(protocol::session::Resign last_message);
+    void look_for_receipt();
+    void close();
     void all_is_well();
     void send(const protocol::session::FromProcess& message);
-    void ignore_connection() const;
     void drop_connection();
     void set_timer();
     [[nodiscard]] bool wait_until(protocol::Time deadline) const;
@@ -192,20 +219,21 @@ private:
     protocol::session::Campaign campaign_;
     std::optional<protocol::Condition> reported_;
     Mandate mandate_;
-    int poller_;
-    int timer_;
     std::unique_ptr<Connection> connection_;
+    std::unique_ptr<Alarm> alarm_;  // It ends before the connection that it watches.
     Stage stage_{};
     protocol::Time due_{};
     protocol::Duration back_off_;
     std::optional<protocol::Incarnation> incarnation_;  // Incarnation of the connected daemon.
     std::optional<Holding> holding_;
-    bool waits_for_daemon_ = true;
+    bool is_of_seat_;
+    bool waits_for_daemon_;
     bool was_granted_{};  // next() has returned a Granted.
     bool was_late_{};  // The last grant had already expired when it arrived.
     std::string said_;  // Text of the last Waiting, which is not repeated.
     Joined joined_{};  // The last one.
-    protocol::Time timer_at_{};
+    Receipt receipt_{};
+    protocol::Time report_due_ = protocol::never;  // Until then it waits for the daemon to read report_end().
     protocol::Duration killed_after_{};
 };
 

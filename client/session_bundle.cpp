@@ -1,6 +1,7 @@
 #include "client/session_bundle.hpp"
 
 #include <chrono>
+#include <exception>
 #include <set>
 #include <utility>
 #include <variant>
@@ -62,12 +63,14 @@ void SessionBundle::connect(const Session& joined) {
     try {
         connection_ = std::make_unique<Connection>(*joined.context_, joined.run_dir_);
         incarnation_ = *joined.incarnation_;
-    } catch (const zmq::error_t&) {
-        // There is no descriptor left. The sessions go on by themselves until the next list.
+        if (alarm_ != nullptr) alarm_->watch(connection_->fd());
+    } catch (const std::exception&) {
+        connection_.reset();  // There is no descriptor left. The sessions go on by themselves until the next list.
     }
 }
 
 void SessionBundle::disconnect() {
+    if (alarm_ != nullptr) alarm_->ignore_descriptor();
     connection_.reset();
     listed_.clear();
     on(protocol::session::Bundled{});

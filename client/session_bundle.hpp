@@ -11,6 +11,7 @@
 #include <memory>
 
 #include "client/connection.hpp"
+#include "client/poller.hpp"
 #include "client/session.hpp"
 #include "protocol/base/time.hpp"
 #include "protocol/local/bundle.hpp"
@@ -22,6 +23,10 @@ class SessionBundle {
 public:
     // Receives the events that would have come from next(). It must not add or remove a session.
     using OnExtended = std::function<void(const Extended&)>;
+
+    SessionBundle() = default;
+    // In place of fd(), that alarm watches the connection.
+    explicit SessionBundle(Alarm& alarm) : alarm_{&alarm} {}
 
     // All sessions have the same context and run directory. Remove each before it is destroyed.
     void add(Session& session, OnExtended on_extended);
@@ -41,6 +46,7 @@ private:
     void on(const protocol::session::Extensions& extensions);
     [[nodiscard]] bool can_list(const Session& session) const;
 
+    Alarm* alarm_{};
     std::map<Session*, OnExtended> members_;
     std::map<std::uint64_t, Session*> listed_;  // In the last list, by the numbers that the daemon gave them.
     std::unique_ptr<Connection> connection_;

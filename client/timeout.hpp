@@ -1,4 +1,4 @@
-// The timeouts that programs pass to the library.
+// The timeouts that programs pass to the library, and those that `run` and the four calls have in common.
 #pragma once
 
 #include <algorithm>
@@ -7,6 +7,11 @@
 #include "protocol/base/time.hpp"
 
 namespace bellwether::client {
+
+inline constexpr std::chrono::minutes default_wait_for_slot{1};
+// However short its timeout is, a call for a free lock gets the time for an election, which takes much less.
+inline constexpr std::chrono::seconds time_for_short_try{1};
+inline constexpr std::chrono::seconds time_for_one_try{5};  // With a timeout of 0.
 
 // A program passes milliseconds::max() for a wait without end, and that would overflow in nanoseconds.
 [[nodiscard]] inline protocol::Duration clamped(std::chrono::milliseconds timeout) {

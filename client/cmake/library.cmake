@@ -12,9 +12,12 @@ add_library(bellwether_msgpack INTERFACE)
 target_include_directories(bellwether_msgpack SYSTEM INTERFACE ${MSGPACK_INCLUDE_DIR})
 target_compile_definitions(bellwether_msgpack INTERFACE MSGPACK_NO_BOOST MSGPACK_DEFAULT_API_VERSION=3)
 
-file(GLOB client_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/client/*.cpp ${PROJECT_SOURCE_DIR}/client/*/*.cpp)
-list(FILTER client_sources EXCLUDE REGEX "/client/examples/")
-add_library(bellwether_client STATIC ${client_sources})
+file(GLOB client_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/client/*.cpp)
+file(GLOB call_sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/client/calls/*.cpp)
+# The four calls are a part of that library which is compiled apart, so that the linker leaves them out of `bellwether`.
+add_library(bellwether_calls OBJECT ${call_sources})
+add_library(bellwether_client STATIC ${client_sources} $<TARGET_OBJECTS:bellwether_calls>)
+target_link_libraries(bellwether_calls PRIVATE bellwether_msgpack cppzmq)
 
 # The folders of protocol/, lowest first. Each includes only those before it: docs/internals/architecture.md.
 set(folders_for_clients base msgpack messages status local)
@@ -46,16 +49,16 @@ set_source_files_properties(client/bellwether.cpp PROPERTIES SKIP_UNITY_BUILD_IN
 target_link_libraries(bellwether_c PRIVATE bellwether_client)
 target_link_options(bellwether_c PRIVATE -Wl,--exclude-libs,ALL)
 set_target_properties(
-    bellwether_c PROPERTIES OUTPUT_NAME bellwether VERSION ${PROJECT_VERSION} SOVERSION 0 CXX_VISIBILITY_PRESET hidden
+    bellwether_c PROPERTIES OUTPUT_NAME bellwether VERSION ${PROJECT_VERSION} SOVERSION 1 CXX_VISIBILITY_PRESET hidden
                             VISIBILITY_INLINES_HIDDEN ON)
 
 if(NOT PROJECT_IS_TOP_LEVEL)
     set(BELLWETHER_UNITY ON)
 endif()
-set(libraries bellwether_rules bellwether_protocol bellwether_client bellwether_c)
+set(libraries bellwether_rules bellwether_protocol bellwether_calls bellwether_client bellwether_c)
 set_target_properties(${libraries} PROPERTIES POSITION_INDEPENDENT_CODE ON UNITY_BUILD ${BELLWETHER_UNITY})
 
-# The headers as programs include them, <bellwether/client/session.hpp> and <bellwether.h>.
+# The headers as programs include them, such as <bellwether/bellwether.hpp> and <bellwether.h>.
 set(bellwether_include ${PROJECT_BINARY_DIR}/include)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS client/cmake/headers.txt)
 file(STRINGS ${PROJECT_SOURCE_DIR}/client/cmake/headers.txt headers)
@@ -71,6 +74,7 @@ add_dependencies(bellwether_client bellwether_headers)
 
 if(PROJECT_IS_TOP_LEVEL)
     target_include_directories(bellwether_rules PRIVATE ${PROJECT_SOURCE_DIR})
+    target_include_directories(bellwether_calls PRIVATE ${PROJECT_SOURCE_DIR})
     target_include_directories(bellwether_protocol PUBLIC ${PROJECT_SOURCE_DIR})
     return()
 endif()
@@ -88,5 +92,5 @@ foreach(library IN LISTS libraries)
     target_compile_features(${library} PRIVATE cxx_std_23)
     target_compile_options(${library} PRIVATE -w -UNDEBUG)
 endforeach()
-# The headers ask for no more, so that a program keeps its own standard.
+# Only <bellwether/bellwether.hpp> needs more, and says so. A program without it keeps its own standard.
 target_compile_features(bellwether_client INTERFACE cxx_std_20)

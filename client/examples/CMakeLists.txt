@@ -6,6 +6,7 @@ find_package(bellwether REQUIRED)
 
 add_executable(worker worker.cpp)
 target_link_libraries(worker PRIVATE bellwether::client)
+target_compile_features(worker PRIVATE cxx_std_23)
 
 add_executable(who_leads who_leads.c)
 target_link_libraries(who_leads PRIVATE bellwether::c)

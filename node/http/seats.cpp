@@ -15,8 +15,6 @@ namespace session = protocol::session;
 
 namespace {
 
-constexpr protocol::Duration pause_of_shard = 1s;  // After its work has ended by itself.
-constexpr protocol::Duration pause_without_room = 10s;
 constexpr protocol::Duration alive_every = 1s;  // Towards the node, and towards the process.
 constexpr std::uint8_t status_of_sigterm = 143;  // It ends the waits that the host has earned (11.14).
 
@@ -60,7 +58,7 @@ Seats::Actions Seats::stand_again(Time now, Place place) {
         say(place, session::Resign{});
         seat.state = State::rests;
     }
-    if (seat.state == State::rests) seat.returns_at = std::min(seat.returns_at, now + pause_of_shard);
+    if (seat.state == State::rests) seat.returns_at = std::min(seat.returns_at, now + protocol::pause_of_shard);
     return take_actions();
 }
 
@@ -169,7 +167,7 @@ void Seats::resign(Time now, Place place, const Outcome& outcome) {
         seats_[place] = {.state = State::hangs};
         join_without_leading(place, true);
     } else {
-        seats_[place] = {.state = State::rests, .returns_at = now + pause_of_shard};
+        seats_[place] = {.state = State::rests, .returns_at = now + protocol::pause_of_shard};
     }
 }
 
@@ -202,7 +200,7 @@ void Seats::join_without_leading(Place place, bool stands_back) {
 void Seats::refuse(Time now, Place place, const session::Refused& refusal) {
     const bool lacks_room = has_shards() && refusal.reason == "limit";
     if (lacks_room && joins_ >= size()) {
-        seats_[place] = {.state = State::rests, .returns_at = now + pause_without_room};
+        seats_[place] = {.state = State::rests, .returns_at = now + protocol::pause_without_room};
         return;
     }
     if (lacks_room) {

@@ -3,6 +3,7 @@
 // A set of shards is many ordinary elections, "orders-0" to "orders-11". Each host has another priority in each, so the
 // work spreads without a coordinator. docs/internals/rules.md, "Shards".
 
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -14,6 +15,10 @@
 namespace bellwether::protocol {
 
 inline constexpr std::uint16_t max_shards = 256;
+// A package leaves a shard to the other hosts for so long, after its work has ended by itself.
+inline constexpr std::chrono::seconds pause_of_shard{1};
+// The same if the daemon has no room for that shard, although the set did fit.
+inline constexpr std::chrono::seconds pause_without_room{10};
 
 // Why a process cannot stand for this shard, as a sentence; "" if it can.
 [[nodiscard]] std::string objection_to_shard(const ElectionName& set, std::uint64_t shard, std::uint64_t shards);

@@ -63,14 +63,14 @@ std::string lack_of_sessions(const LockLimits::Elections& elections, const Sessi
 
 std::string LockLimits::admit(const SessionJoin& wish, bool is_declared, const Host& host, const Elections& elections,
                               std::size_t free_sessions) {
-    // Only a program over HTTP is likely to take a lock for each order or user. A script that is refused would skip its
+    // Only a program with a package is likely to take a lock for each order or user. A refused script would skip its
     // work, and the file declares only a fixed number of names.
     if (!wish.is_of_package || is_declared) return lack_of_sessions(elections, wish, free_sessions);
 
     const bool is_known = elections.contains(wish.election);
     const bool is_new = !is_known || !std::ranges::contains(recent_, wish.election);
     if (is_new && paid_at_ > host.now + (few_lock_names - 1) * time_for_a_lock_name) {
-        return "the locks over HTTP on this host begin at most " + std::to_string(lock_names_a_second) +
+        return "the locks of the packages on this host begin at most " + std::to_string(lock_names_a_second) +
                " new names a second, after a burst of " + std::to_string(few_lock_names) + use_few_names;
     }
     if (std::string lack = is_known ? "" : lack_of_elections(elections, wish, host.params().lease); !lack.empty())

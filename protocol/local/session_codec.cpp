@@ -62,6 +62,25 @@ std::string read_span(const ReceivedMap& map, std::string_view key, Duration& sp
     return "";
 }
 
+// How a run has ended, as `alive` and `resign` say it.
+void write_end(MapWriter& map, std::optional<std::uint8_t> exit_status, Failure failure) {
+    if (exit_status) map.field("status", *exit_status);
+    if (failure == Failure::early) map.field("failure", std::string_view{"early"});
+    if (failure == Failure::out_of_memory) map.field("failure", std::string_view{"out_of_memory"});
+    if (failure == Failure::stuck) map.field("failure", std::string_view{"stuck"});
+}
+std::string read_end(const ReceivedMap& map, std::optional<std::uint8_t>& exit_status, Failure& failure) {
+    std::uint64_t status = 0;
+    if (!map.read("status", status, UINT8_MAX)) return "status must be an exit status from 0 to 255";
+    if (map.has("status")) exit_status = static_cast<std::uint8_t>(status);
+    std::string word;
+    if (!map.read("failure", word)) return "failure must be a word";
+    if (word == "early") failure = Failure::early;
+    if (word == "out_of_memory") failure = Failure::out_of_memory;
+    if (word == "stuck") failure = Failure::stuck;
+    return "";
+}
+
 std::string_view period_key(const Once& once) {
     return once.makes_up ? "make_up_per" : once.again ? "again_per" : "once_per";
 }
@@ -127,6 +146,7 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (campaign.is_lock) map.field("lock", true);
     if (campaign.is_inner) map.field("inner", true);
     if (campaign.kills) map.field("kills", true);
+    if (campaign.is_package) map.field("package", true);
     write_span(map, "grace_ms", campaign.grace);
     if (campaign.shards == 0) return;
     map.field("shards", campaign.shards);
@@ -159,6 +179,7 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("stands_back", campaign.stands_back)) return "stands_back must be true or false";
     if (!map.read("reports_start", campaign.reports_start)) return "reports_start must be true or false";
     if (!map.read("kills", campaign.kills)) return "kills must be true or false";
+    if (!map.read("package", campaign.is_package)) return "package must be true or false";
     if (!map.read("lock", campaign.is_lock)) return "lock must be true or false";
     if (!map.read("inner", campaign.is_inner)) return "inner must be true or false";
     if (campaign.is_lock && (campaign.is_service || map.has("shards") || is_call(map))) {
@@ -199,11 +220,13 @@ void write(MapWriter& map, const Alive& alive) {
     if (alive.has_started) map.field("started", true);
     if (alive.priority) map.field("priority", *alive.priority);
     write_span(map, "stuck_after_ms", std::min<Duration>(alive.stuck_after, max_hold));
+    write_end(map, alive.exit_status, alive.failure);
 }
 std::string read(const ReceivedMap& map, Alive& alive) {
     if (std::string wrong = read_span(map, "stuck_after_ms", alive.stuck_after); !wrong.empty()) return wrong;
     if (alive.stuck_after == max_hold) alive.stuck_after = Duration::max();  // The longest span stands for `never`.
     if (std::string wrong = read(map, alive.priority); !wrong.empty()) return wrong;
+    if (std::string wrong = read_end(map, alive.exit_status, alive.failure); !wrong.empty()) return wrong;
     return map.read("started", alive.has_started) ? read(map, alive.condition) : "started must be true or false";
 }
 
@@ -224,22 +247,12 @@ constexpr std::string_view word_of(const Resign& /*message*/) { return "resign";
 void write(MapWriter& map, const Resign& resign) {
     if (resign.late) map.field("late", true);
     if (resign.is_unused) map.field("unused", true);
-    if (resign.exit_status) map.field("status", *resign.exit_status);
-    if (resign.failure == Failure::early) map.field("failure", std::string_view{"early"});
-    if (resign.failure == Failure::out_of_memory) map.field("failure", std::string_view{"out_of_memory"});
-    if (resign.failure == Failure::stuck) map.field("failure", std::string_view{"stuck"});
+    write_end(map, resign.exit_status, resign.failure);
     write_span(map, "killed_after_ms", resign.killed_after);
 }
 std::string read(const ReceivedMap& map, Resign& resign) {
-    std::uint64_t status = 0;
-    if (!map.read("status", status, UINT8_MAX)) return "status must be an exit status from 0 to 255";
-    if (map.has("status")) resign.exit_status = static_cast<std::uint8_t>(status);
+    if (std::string wrong = read_end(map, resign.exit_status, resign.failure); !wrong.empty()) return wrong;
     if (!map.read("unused", resign.is_unused)) return "unused must be true or false";
-    std::string failure;
-    if (!map.read("failure", failure)) return "failure must be a word";
-    if (failure == "early") resign.failure = Failure::early;
-    if (failure == "out_of_memory") resign.failure = Failure::out_of_memory;
-    if (failure == "stuck") resign.failure = Failure::stuck;
     if (!map.read("late", resign.late)) return "late must be true or false";
     return read_span(map, "killed_after_ms", resign.killed_after);
 }

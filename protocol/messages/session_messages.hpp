@@ -72,6 +72,9 @@ struct Campaign {
     // A lock or a scheduled job keeps its token through a silence of this length, because it may still be at work. The
     // library says so when it has read its grant, unless the session `kills`. 0: only through `session_timeout`.
     Duration stuck_after = Duration::max();
+    // Its work is a function of its own process, and it tells at once how each run has ended. The daemon then treats it
+    // as it treats a session over HTTP.
+    bool is_package{};
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 
@@ -88,6 +91,14 @@ struct Answer {
     friend bool operator==(const Answer&, const Answer&) = default;
 };
 
+// What the exit status of a job does not say.
+enum class Failure : std::uint8_t {
+    none,
+    early,  // A service has ended with status 0, 130 or 143 soon after its start, and not for the first time.
+    out_of_memory,  // The kernel has killed it.
+    stuck,  // It gave no sign of life for too long.
+};
+
 // Once a second, unless it says something else: silence for session_timeout ends the session.
 struct Alive {
     std::optional<Condition> condition{};  // Nothing: as before.
@@ -95,6 +106,8 @@ struct Alive {
     std::optional<Priority> priority{};  // It asks for this one from now on, and stands back no more.
     // The process has read its grant, and keeps that token through a silence of this length.
     Duration stuck_after{};
+    std::optional<std::uint8_t> exit_status{};  // Its run has ended so. Parts may still act, so it keeps the token.
+    Failure failure{};  // With exit_status.
     friend bool operator==(const Alive&, const Alive&) = default;
 };
 
@@ -105,14 +118,6 @@ struct Revoked {
     Duration killed_after{};  // Its work had not stopped so long after it was told to; 0: it had.
     Overrun overrun{};  // With killed_after. Only HTTP has a word for it; on control.sock it is a kill.
     friend bool operator==(const Revoked&, const Revoked&) = default;
-};
-
-// What the exit status of a job does not say.
-enum class Failure : std::uint8_t {
-    none,
-    early,  // A service has ended with status 0, 130 or 143 soon after its start, and not for the first time.
-    out_of_memory,  // The kernel has killed it.
-    stuck,  // It gave no sign of life for too long.
 };
 
 // The session ends by its own wish: it acts no more, and stands no more.

@@ -11,6 +11,8 @@ from unittest import SkipTest
 ROOT = Path(__file__).resolve().parents[2]
 # ctest sets BELLWETHER_BIN to the programs of its build, and `tests/run.py --programs` outranks that.
 BIN = Path(os.getenv("BELLWETHER_PROGRAMS") or os.getenv("BELLWETHER_BIN") or ROOT / "build/dev/bin").resolve()
+# The archive has no libraries, so those of the build also serve its programs.
+LIBRARIES = Path(os.getenv("BELLWETHER_BIN") or ROOT / "build/dev/bin").resolve().parent
 # Two commits: the minor release before the last one, which plays a daemon that is too old, and the last release.
 RELEASES = (ROOT / "tests/support/releases.txt").read_text().split()
 PYTHON = sys.executable

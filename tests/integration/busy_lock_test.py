@@ -13,7 +13,7 @@ from integration.clients.fake import order
 from integration.locks.calls import Programs
 from integration.locks.table import HELD
 
-WAYS = ("Python", "Go", "Node", "Java")
+WAYS = ("Python", "Go", "Node", "Java", "Cpp")
 TRIES = 3  # The best try counts, because the host may stall.
 
 

@@ -12,29 +12,16 @@ from integration.clients.cpp import Compiling
 
 # Each thread takes a lock of its own and "ledger" inside it, without end.
 THREADS_IN_CPP = """#include <cstdio>
-#include <functional>
 #include <thread>
-#include <bellwether/client/session.hpp>
-using namespace bellwether;
+#include <bellwether/bellwether.hpp>
 using namespace std::chrono_literals;
-zmq::context_t context;
-void under_lock(const char* run_dir, const std::string& name, bool is_inner, const std::function<void()>& work) {
-    client::Session session{context, run_dir, {.election = *protocol::ElectionName::parse(name),
-                                               .priority = protocol::Priority{1},
-                                               .is_lock = true, .is_inner = is_inner}};
-    while (!session.guard().may_act()) {
-        if (session.is_over()) return std::this_thread::sleep_for(100ms);
-        (void)session.next(10ms);
-    }
-    work();
-}
-int main(int, char** argv) {
+int main() {
     std::vector<std::jthread> threads;
     for (int number = 0; number < 4; ++number) {
-        threads.emplace_back([number, argv] {
-            for (;;) under_lock(argv[1], "order-" + std::to_string(number), false, [&] {
+        threads.emplace_back([number] {
+            for (;;) (void)bellwether::lock("order-" + std::to_string(number), [&](auto&) {
                 std::this_thread::sleep_for(300ms + number * 70ms);
-                under_lock(argv[1], "ledger", true, [] { std::puts("books"), std::fflush(stdout); });
+                (void)bellwether::lock("ledger", [](auto&) { std::puts("books"), std::fflush(stdout); });
             });
         });
     }
@@ -49,7 +36,7 @@ class NestedInCpp(Compiling):
         worker.start()
         worker.until_ready()
         for host in mesh["c"], worker:
-            threads = host.spawn(program, host.run_dir)
+            threads = host.spawn(program)
             for _ in range(3):
                 self.until_it_books(threads)
                 host.cli("drain", "--timeout", "30s")
@@ -63,7 +50,7 @@ class NestedInCpp(Compiling):
             (old,) = self.mesh("old", start=False)
             old.bin = harness.release(harness.places.RELEASES[-1])
             old.start()
-            self.until_it_books(old.spawn(program, old.run_dir))
+            self.until_it_books(old.spawn(program))
 
     @staticmethod
     def until_it_books(threads):

@@ -220,17 +220,17 @@ class UnderDev(harness.TestCase):
 
 
 class StallInCpp(Compiling):
-    MIGRATION = """#include <filesystem>
-#include <iostream>
+    MIGRATION = """#include <iostream>
 #include <unistd.h>
-#include <bellwether/client/guard.hpp>
-bool migrate_under_lock(const std::filesystem::path&);
-int steps = 0;
-void migrate(bellwether::client::Guard guard) {
-    std::cout << "begins" << std::endl;
-    for (; steps < 400 && guard.may_act(); ++steps) usleep(5000);
-}
-int main(int, char** argv) { return migrate_under_lock(argv[1]) && steps == 400 ? 0 : 1; }"""
+#include <bellwether/bellwether.hpp>
+int main() {
+    return bellwether::lock("migrate", [](auto& held) {
+        std::cout << "begins" << std::endl;
+        int steps = 0;
+        for (; steps < 400 && held.may_act(); ++steps) usleep(5000);
+        return steps;
+    }) == 400 ? 0 : 1;
+}"""
 
     HUNG = """#include <iostream>
 #include <unistd.h>
@@ -295,12 +295,11 @@ int main(int, char** argv) {
         self.assertEqual((holder.wait(), rival.wait()), (0, 0))
         a.until_exit(0)
 
-    def test_the_printed_lock_survives_a_stall_unless_its_daemon_stalls_too(self):
-        printed, = manual.blocks("docs/client.md", "cpp", "Taking a lock")
-        program = self.linked(self.compiled("printed", printed), self.compiled("migration", self.MIGRATION))
+    def test_a_lock_survives_a_stall_unless_its_daemon_stalls_too(self):
+        program = self.linked(self.compiled("migration", self.MIGRATION))
         a, _, _ = self.mesh("a b c", lease=2)
         for daemon_stalls in False, False, False, True:
-            holder = begun(a, program, a.run_dir)
+            holder = begun(a, program)
             holder.send_signal(signal.SIGSTOP)
             if daemon_stalls:
                 a.pause()

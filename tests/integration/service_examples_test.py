@@ -53,19 +53,19 @@ CPP_SERVICE = """#include <filesystem>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <bellwether/client/guard.hpp>
-void lead(const std::filesystem::path&);
+void serve(const std::filesystem::path&);
 std::jthread worker;
 void step(std::string token) {
     char* words[] = {getenv("STEP"), token.data(), nullptr};
     if (pid_t pid = 0; posix_spawn(&pid, words[0], nullptr, nullptr, words, environ) == 0) waitpid(pid, nullptr, 0);
 }
 void start_work(bellwether::client::Guard guard) {
-    worker = std::jthread{[guard, token = guard.token().value](std::stop_token stop) {
+    worker = std::jthread{[guard, token = guard.granted_token().value](std::stop_token stop) {
         while (guard.may_act() && !stop.stop_requested()) step(std::to_string(token));
     }};
 }
 void stop_work() { worker = {}; }
-int main(int, char** argv) { lead(argv[1]); }"""
+int main(int, char** argv) { serve(argv[1]); }"""
 
 
 class _Example(harness.TestCase):
@@ -175,8 +175,8 @@ class Cpp(_Example, Compiling):
         program = self.linked(self.compiled("worker", (EXAMPLES / "worker.cpp").read_text()))
         self.play(lambda node, step: [program, node.run_dir, "jobs", step])
 
-    def test_the_page(self):
-        page = replaced(manual.blocks("docs/client.md", "cpp", "Becoming the leader")[0], '"backups"', '"jobs"')
+    def test_the_event_loop(self):
+        page = replaced(manual.blocks("docs/client.md", "cpp", "An event loop of your own")[0], '"backups"', '"jobs"')
         program = self.linked(self.compiled("page", page), self.compiled("service", CPP_SERVICE))
         self.play(lambda node, _: [program, node.run_dir])
 

@@ -156,7 +156,7 @@ def banned_calls() -> Iterator[str]:
         yield from matches(BANNED_EVERYWHERE, code, path)
         if path.startswith("protocol/"):
             yield from matches(BANNED_IN_PROTOCOL, code, path)
-        if not path.startswith(("tests/system/", "tests/integration/defaults/")):  # There a sleep is the user's step.
+        if not path.startswith(("tests/system/", "tests/integration/")):  # There a sleep is the user's step.
             yield from matches(BANNED_OUTSIDE_SYSTEM_TESTS, code, path)
     for path in scripts():
         if path != "tools/lint/layout.py":

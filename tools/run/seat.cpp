@@ -66,8 +66,13 @@ void Seat::leave_late() {
 
 void Seat::leave(bool was_told) {
     wait_only_if_last(was_told);
-    if (was_told && !is_call_) return session_.ended(stopped_cleanly);
-    has_begun_ ? session_.resign() : session_.resign_unused();
+    if (was_told && !is_call_) {
+        session_.ended(stopped_cleanly);
+    } else if (has_begun_) {
+        session_.resign();
+    } else {
+        session_.resign_unused();
+    }
 }
 
 // The daemon would ignore the last words of a process that has ended. One that goes on has other things to do.

@@ -7,6 +7,7 @@
 
 #include "client/clock.hpp"
 #include "client/session_bundle.hpp"
+#include "client/wait_cause.hpp"
 #include "protocol/workers/failure_series.hpp"
 #include "tools/run/back_off.hpp"
 #include "tools/run/check_process.hpp"
@@ -15,7 +16,6 @@
 #include "tools/run/signals.hpp"
 #include "tools/run/terminal.hpp"
 #include "tools/run/voice.hpp"
-#include "tools/run/wait_cause.hpp"
 
 namespace bellwether::run {
 
@@ -26,7 +26,7 @@ struct Surroundings {
     Reaper reaper;
     std::optional<CheckProcess> check;
     Voice voice;
-    WaitCause wait_cause{client::now()};
+    client::WaitCause wait_cause{client::now()};
     Terminal terminal;
     MemoryKills memory_kills;
     // All shards share it, because a host on trial gets another shard each time.

@@ -1,24 +1,24 @@
 """Builds programs in C++ against the installed headers, and the libraries of the build."""
 
-import re
 from unittest import SkipTest
 
 import harness
-from harness import BIN, ROOT, manual
+from harness import ROOT, manual
+from harness.places import LIBRARIES
 
 
 class Compiler:
     def prepare(self, folder):
         harness.need("g++", "cmake")
-        self.libraries = [BIN.parent / f"libbellwether_{name}.a" for name in ("client", "protocol")]
+        self.libraries = [LIBRARIES / f"libbellwether_{name}.a" for name in ("client", "protocol")]
         if not all(library.exists() for library in self.libraries):
-            raise SkipTest("the libraries of the client are not in the folder above the programs")
+            raise SkipTest("the libraries of the client are not in the folder above BELLWETHER_BIN")
         self.work = folder
         harness.run("cmake", f"-DFROM={ROOT}", f"-DTO={self.work}/include", "-P", ROOT / "client/cmake/headers.cmake")
 
     def compiled(self, name, source):
         (self.work / f"{name}.cpp").write_text(source)
-        harness.run("g++", "-std=c++20", "-Wall", "-Werror", "-Iinclude", "-c", f"{name}.cpp", cwd=self.work,
+        harness.run("g++", "-std=c++23", "-Wall", "-Werror", "-Iinclude", "-c", f"{name}.cpp", cwd=self.work,
                     timeout=180)
         return f"{name}.o"
 
@@ -32,12 +32,17 @@ class Compiling(Compiler, harness.TestCase):
         self.prepare(self.folder())
 
 
-def build(folder, sections, rest):
-    """A program of the examples in these sections of docs/client.md and that source. Its election is $ELECTION."""
-    examples = "".join(manual.blocks("docs/client.md", "cpp", section)[0] for section in sections)
-    examples, count = re.subn(r'parse\("\w+"\)', 'parse(std::getenv("ELECTION"))', examples)
-    assert count == len(sections), examples
+def build(folder, source):
     folder.mkdir()
     compiler = Compiler()
     compiler.prepare(folder)
-    return compiler.linked(compiler.compiled("program", examples + rest))
+    return compiler.linked(compiler.compiled("program", source))
+
+
+def printed(section):
+    """The whole program of one of the four calls in docs/client.md."""
+    service, = manual.blocks("docs/client.md", "cpp", "A service")
+    if section == "A service":
+        return service
+    call, = manual.blocks("docs/client.md", "cpp", section)
+    return "#include <syncstream>\n" + service.partition("    bellwether::lead(")[0] + call + "}"

@@ -1,6 +1,7 @@
 """Plays the table with the packages of this checkout and of the last release, and fails if a cell has become worse.
 
-Both meet the daemons of BELLWETHER_BIN. BELLWETHER_CELLS chooses some cells by a regular expression.
+Both meet the daemons of BELLWETHER_BIN. BELLWETHER_CELLS chooses some cells by a regular expression. Of C++, only this
+checkout plays.
 """
 
 import harness
@@ -11,7 +12,8 @@ from integration.combined.scene import Programs
 
 class Comparison(harness.TestCase):
     def play(self, release):
-        verdicts = play_table(self, Programs(self.folder(), release), table.chosen(table.CELLS))
+        cells = [cell for cell in table.chosen(table.CELLS) if not release or cell.way != "Cpp"]
+        verdicts = play_table(self, Programs(self.folder(), release), cells)
         print(f"\nThe packages of {release or 'this checkout'}:\n{judge.as_text(verdicts)}", flush=True)
         return verdicts
 

@@ -121,7 +121,7 @@ def against_limits(verdicts, limits, texts=FAULTS):
 
 def against_release(verdicts, of_release, limits, upgrade_steps):
     """Complains of each fault that the release did not have, unless that is chance or the upgrade steps name it."""
-    for cell, verdict in verdicts.items():
+    for cell, verdict in ((cell, verdicts[cell]) for cell in of_release):
         known = of_release[cell].faults.keys() | of_release[cell].doubts | _excused(limits, cell, "sometimes")
         if faults := verdict.faults.keys() - known - _excused(upgrade_steps, cell, "faults"):
             yield _complaint(cell, verdict, "is worse than in the last release", faults)

@@ -64,9 +64,9 @@ LIMITS = [
              language=INTERRUPTS),
     Sentence(".*_job_restart", "jobs log", "docs/maintenance.md",
              "It goes on for 4 s. Then it is asked to stop"),
-    Sentence("(Go|Node)_job_sigterm", "jobs log", "docs/packages.md",
-             "In Go and Node.js, a job is also interrupted by its own context or signal.",
-             language="The work passes its context or signal on, and the package cannot see whether a call obeys it"),
+    Sentence("(Go|Node|Cpp)_job_sigterm", "jobs log", "docs/packages.md",
+             "In Go, Node.js and C++, a job is also interrupted by its own context, signal or `stop`.",
+             language="The work passes that on, and the package cannot see whether a call obeys it"),
     Sentence("asyncio_cancels_(drain|pause|restart)", "gap", "docs/packages.md",
              "A cancelled task costs a lease, too."),
     # The step uses up a part of that lease, so the gap may be short enough.

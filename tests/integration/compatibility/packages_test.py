@@ -96,10 +96,10 @@ class LastJava(packages.Java, _WithThisDaemon):
 
 
 class Locks(_Work):
-    def assert_all_take_turns(self, programs, mesh):
+    def assert_all_take_turns(self, programs, mesh, *more):
         """Each call waits on another host than the holder, and begins when that one returns."""
         holder = None
-        for way, node in zip(("Python", "Go", "Node", "Java"), 2 * [*mesh]):
+        for way, node in zip(("Python", "Go", "Node", "Java", *more), 3 * [*mesh]):
             waiter = node.spawn(*programs.command(way, {}), stdin=subprocess.PIPE,
                                 env={"BELLWETHER_RUN_DIR": str(node.run_dir), "PYTHONPATH": ""})
             order(waiter, "call lock stock")
@@ -115,7 +115,7 @@ class Locks(_Work):
 
     def test_these_packages_take_turns_with_the_daemon_of_the_last_release(self):
         mesh = self.mesh_of(harness.release(LAST))
-        self.assert_all_take_turns(Programs(self.folder()), mesh)
+        self.assert_all_take_turns(Programs(self.folder()), mesh, "Cpp")
 
     def test_the_packages_of_the_last_release_take_turns_with_this_daemon(self):
         harness.release(LAST)  # Where that was built, git has its commit.

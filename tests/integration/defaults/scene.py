@@ -3,7 +3,6 @@
 import itertools
 from pathlib import Path
 
-from integration.clients import cpp
 from integration.combined import scene
 from integration.combined.judge import Verdict
 from integration.ends import ways
@@ -26,11 +25,6 @@ RIGHTLY_ENDS = ("stop", "sigterm", "outage")  # These may end a job or a lock.
 
 class Programs(ways.Programs):
     sources, java_class = Path(__file__).resolve().parent, "Plain"
-
-    def __init__(self, folder):
-        super().__init__(folder)
-        rest = (self.sources / "plain.cpp").read_text()
-        self._commands["Cpp"] = [cpp.build(folder / "cpp", ["Becoming the leader", "Taking a lock"], rest)]
 
 
 class Scene(scene.Scene):

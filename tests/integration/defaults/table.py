@@ -18,7 +18,6 @@ ROWS = {
     "sigterm": ("service", "job", "flush"),
     "outage": ("service", "job", "lock"),
 }
-IN_CPP = ("service", "job", "lock")  # Its library has no call for shards, and leaves threads and errors to the program.
 
 
 class Cell(NamedTuple):
@@ -39,10 +38,10 @@ class Cell(NamedTuple):
 
 
 CELLS = [Cell(way, shape, end, kind) for end, shapes in ROWS.items() for kind in KINDS for shape in shapes
-         for way in (*PACKAGES, "Cpp") if way != "Cpp" or shape in IN_CPP and (shape, end) != ("job", "sigterm")]
+         for way in PACKAGES]
 
-UNASKED = ("Work in Go and Java often watches only its context or interrupt. So that must come as soon as the process "
-           "wakes, since a frozen service may have a successor, and it cannot be taken back")
+UNASKED = ("Work in Go, Java and C++ often watches only its context, interrupt or stop token. So that must come as soon "
+           "as the process wakes, since a frozen service may have a successor, and it cannot be taken back")
 
 LIMITS = [
     Sentence(r".*_(service|shard)_freeze_.*", "beside", "docs/limits.md",
@@ -54,8 +53,8 @@ LIMITS = [
              sometimes="moves", language=UNASKED),
     Sentence(r"Java_(service|shard)_stall_.*", "", "docs/packages.md", "| Java | As in Go |",
              sometimes="cut moves", language=UNASKED),
-    Sentence(r"Cpp_service_stall_.*", "", "docs/packages.md", "A service may move.", sometimes="moves",
-             language="`next()` does not wait for the extensions of a service that are still on their way"),
+    Sentence(r"Cpp_(service|shard)_stall_.*", "", "docs/packages.md", "| C++ | A service may move, after its step.",
+             sometimes="moves", language=UNASKED),
     Sentence(r"Node_beside_drain_.*", "beside", "client/node/README.md",
              "For longer steps side by side, use `Promise.allSettled()`, because `Promise.all()` leaves them running.",
              language="`Promise.all()` rejects at the first abort, and the package sees only that outer promise"),

@@ -7,9 +7,9 @@ from typing import NamedTuple
 
 from . import stories
 
-WAYS = ("run", "Python", "asyncio", "Go", "Node", "Java")
+WAYS = ("run", "Python", "asyncio", "Go", "Node", "Java", "Cpp")
 PACKAGES = WAYS[1:]
-WITH_EXCEPTIONS = ("Python", "asyncio", "Node", "Java")
+WITH_EXCEPTIONS = ("Python", "asyncio", "Node", "Java", "Cpp")
 KINDS, HOSTS, TIMINGS = ("service", "set"), ("voters", "workers"), ("cloud", "patient")
 ROUND = int(os.environ.get("BELLWETHER_ROUND", 0))
 

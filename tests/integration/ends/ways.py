@@ -4,7 +4,7 @@ from pathlib import Path
 
 import harness
 from harness import PYTHON, ROOT
-from integration.clients import java
+from integration.clients import cpp, java
 from integration.clients.packages import shell
 
 HERE = Path(__file__).resolve().parent
@@ -22,7 +22,7 @@ class Programs:
                   ln -s client/python/bellwether .
                   mkdir node_modules; ln -s ../client/node node_modules/bellwether-client
                   go mod init program; go mod edit -require bellwether@v0.0.0 -replace bellwether=./client/go
-                  go build""", folder)
+                  go build program.go""", folder)
         library = "client/java/src/main/java/bellwether/**/*.java"
         java.javac("-d", folder / "classes", self.sources / f"{self.java_class}.java", *ROOT.glob(library))
         if release:  # The program may name a newer option, which the JVM looks for only when it is used.
@@ -35,6 +35,8 @@ class Programs:
             "Node": ["node", folder / "program.js"],
             "Java": [*java.JAVA, "-cp", folder / "classes", self.java_class],
         }
+        if not release:  # Its library would have to be built.
+            self._commands["Cpp"] = [cpp.build(folder / "cpp", (self.sources / "program.cpp").read_text())]
 
     def command(self, way, variables):
         if way != "run":

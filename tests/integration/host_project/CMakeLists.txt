@@ -25,6 +25,10 @@ endif()
 
 add_executable(stands stands.cpp)
 target_link_libraries(stands PRIVATE bellwether::client)
+# The service of the README. Only this target needs the newer standard.
+add_executable(serves ${SERVICE})
+target_link_libraries(serves PRIVATE bellwether::client)
+target_compile_features(serves PRIVATE cxx_std_23)
 add_executable(asks asks.c)
 target_link_libraries(asks PRIVATE bellwether::c)
 install(TARGETS stands)

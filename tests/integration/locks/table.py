@@ -15,7 +15,7 @@ from .hosts import BEYOND_LEASE, KINDS
 HELD = "another call holds the lock"
 ERRORS = 6  # So many errors under `lead` are a finding.
 PREEMPT_DELAY = 2  # Seconds, by default.
-TOLD_OF_CANCELLATION = ("Go", "Node")
+TOLD_OF_CANCELLATION = ("Go", "Node", "Cpp")
 TRIES = 10  # One of so many must succeed, because the host may stall.
 
 
@@ -293,7 +293,7 @@ def cancelled_wait(scene):
 
 
 def cancelled_work(scene):
-    """In Go and Node.js the work is told, and returns. Elsewhere an exception breaks it off, whatever it awaits."""
+    """In Go, Node.js and C++ the work is told, and returns. Elsewhere an exception breaks it off, whatever it awaits."""
     holder = scene.hold(release_on_error=True)
     waiter = scene.queue()
     holder.order("cancel")
@@ -384,14 +384,17 @@ def stalls_too_long(scene):
 
 
 def no_descriptor(scene):
-    """The release needs a connection of its own."""
+    """Over HTTP, the release needs a connection of its own."""
     scene.lock().succeeds()  # A JVM opens a file for each class that it uses for the first time.
     holder = scene.hold()
     waiter = scene.queue()
     with without_descriptors(holder.process):
         holder.order("return")
         holder.until("ends")
-        harness.holds(lambda: not holder.has("gives"), "the call waits for a descriptor", 1)
+        if scene.cell.way == "Cpp":
+            holder.succeeds()
+        else:
+            harness.holds(lambda: not holder.has("gives"), "the call waits for a descriptor", 1)
     holder.succeeds()
     waiter.succeeds()
 
@@ -401,7 +404,7 @@ def is_interrupted(holder, reason=""):
     assert holder.has("told"), "the work was not told"
 
 
-ENDS = [*rows(blocks_too_long, ways=("Node",)), *rows(echoed_cancellation, ways=TOLD_OF_CANCELLATION),
+ENDS = [*rows(blocks_too_long, ways=("Node",)), *rows(echoed_cancellation, ways=("Go", "Node")),
         *rows(stalls, stalls_too_long, stuck, error_after_loss, forks, cancelled_work, beside_lead, transfer, pause,
               cancelled_wait, exits, no_descriptor)]
 
@@ -422,7 +425,7 @@ def drain(scene):
 
 
 def new_names(scene):
-    """The five programs of a host ask for far more new names at once than the burst of 64.
+    """The programs of a host ask for far more new names at once than the burst of 64.
 
     Each round has more try-locks than the limit admits in their 5 s.
     """

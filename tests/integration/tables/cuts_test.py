@@ -1,6 +1,6 @@
 """The first example of each client, with steps of 0.4 s, never works beside the next leader when the network is cut.
 
-One cut strikes the services of all packages and of C++, and all shards.
+One cut strikes the services and shards of all packages.
 BELLWETHER_CUTS is the number of cuts for each of them.
 """
 
@@ -30,33 +30,25 @@ STEPS = {
           f"time.Sleep({STEP} * time.Millisecond)",
     "java": 'System.out.print("NAME-" + SHARD + " " + lead.token() + " " + System.currentTimeMillis() + "\\n"); '
             f"new CompletableFuture<>().completeOnTimeout(null, {STEP}, TimeUnit.MILLISECONDS).join();",
+    "cpp": 'std::osyncstream{std::cout} << "NAME-" << SHARD << " " << WORK.token() << " " '
+           "<< std::chrono::system_clock::now().time_since_epoch() / 1ms << std::endl; "
+           f"std::this_thread::sleep_for({STEP}ms);",
 }
-# What the service of docs/client.md leaves to its program.
-CPP = """#include <iostream>
-#include <thread>
-std::thread worker;
-void start_work(client::Guard guard) {
-    worker = std::thread{[guard, token = guard.token().value] {
-        for (; guard.may_act(); std::this_thread::sleep_for(STEP * 1ms)) {
-            std::cout << "cpp_service-0 " << token << ' ' << std::chrono::system_clock::now().time_since_epoch() / 1ms
-                      << std::endl;
-        }
-    }};
-}
-void stop_work() { if (worker.joinable()) worker.join(); }
-int main() { lead(std::getenv("BELLWETHER_RUN_DIR")); }
-""".replace("STEP", str(STEP))
-SHARD_OF = {"python": "lead.shard", "node": "shard", "go": "lead.Shard", "java": "lead.shard()"}
+SHARD_OF = {"python": "lead.shard", "node": "shard", "go": "lead.Shard", "java": "lead.shard()", "cpp": "shard.index"}
 
 
 def examples(package, language):
     """The first service of its README and the example with shards, each with the name of its election."""
-    service, *_, shards = (block for block in manual.blocks(f"client/{package}/README.md", language) if WORKS in block)
+    if package == "cpp":
+        service, shards = cpp.printed("A service"), cpp.printed("Shards")
+    else:
+        service, *_, shards = (each for each in manual.blocks(f"client/{package}/README.md", language) if WORKS in each)
     if package == "go":
         shards = service.partition("jobs :=")[0] + shards + "}"
     for kind, text, shard in ("service", service, "0"), ("shards", shards, SHARD_OF[package]):
         name = f"{package}_{kind}"
         step = STEPS[package].replace("NAME", name).replace("SHARD", shard)
+        step = step.replace("WORK", "lead" if kind == "service" else "shard")
         text, count = re.subn(rf"\S.*{WORKS}.*", lambda _: step, text)
         assert count == 1, text
         yield name, re.sub(r"""(["'])(jobs|orders)\1""", f'"{name}"', text).replace("12, ", f"{SHARDS}, ")
@@ -65,7 +57,8 @@ def examples(package, language):
 def build(folder):
     """Returns the command of each election."""
     harness.need("go", "node", "javac")
-    commands = {"cpp_service": ["env", "ELECTION=cpp_service", cpp.build(folder / "cpp", ["Becoming the leader"], CPP)]}
+    commands = {name: [cpp.build(folder / name, f"#include <syncstream>\n#include <thread>\n{text}")]
+                for name, text in examples("cpp", "cpp")}
     shell(f"""ln -s {harness.plain(ROOT)}/client .
               ln -s client/python/bellwether .
               mkdir node_modules; ln -s ../client/node node_modules/bellwether-client

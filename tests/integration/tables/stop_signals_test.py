@@ -16,7 +16,7 @@ from pathlib import Path
 import harness
 from harness import PYTHON, ROOT, manual, until
 from harness.process import Word
-from integration.clients import java
+from integration.clients import cpp, java
 from integration.clients.packages import shell
 
 SIGNALS = 50
@@ -99,6 +99,9 @@ class StopSignals(harness.TestCase):
                   go mod edit -require bellwether@v0.0.0 -replace bellwether={harness.plain(ROOT)}/client/go
                   go build service.go; go build shards.go""", folder)
         self.stop_often([(folder / "service",), (folder / "shards",)])
+
+    def test_cpp(self) -> None:
+        self.stop_often([(cpp.build(self.folder() / "cpp", cpp.printed(each)),) for each in ("A service", "Shards")])
 
     def test_java(self) -> None:
         harness.need("javac")

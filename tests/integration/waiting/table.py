@@ -11,7 +11,7 @@ from .wait import until
 from .ways import PACKAGES, WAYS
 
 KINDS = ("service", "job", "set")
-WITHOUT_HTTP = ("run", "C")
+WITHOUT_RELAY = ("run", "C")
 AT_GRANT = 10  # Seconds. The grant must come before this timeout, also on a busy host.
 
 
@@ -63,7 +63,7 @@ def cancelled_at_grant(wait):
 
 
 def _at_grant(wait, **timeout):
-    if wait.cell.way in WITHOUT_HTTP:
+    if wait.cell.way in WITHOUT_RELAY:
         wait.hold()
         wait.start(**timeout)
         wait.stand_by()
@@ -145,4 +145,4 @@ def serves_again(wait):
     assert served >= 68, f"it has served {served} of 75 requests"
 
 
-SERVERS = row(serves_again, ["server"], ["Python", "Go", "Node", "Java"])
+SERVERS = row(serves_again, ["server"], ["Python", "Go", "Node", "Java", "Cpp"])

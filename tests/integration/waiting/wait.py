@@ -86,7 +86,7 @@ class Wait:
         return "begins" in self.output()
 
     def freeze_until_granted(self):
-        """For the ways that use no HTTP: the grant then waits in the socket of the process."""
+        """Without a relay: the grant then waits in the socket of the process."""
         self.process.send_signal(signal.SIGSTOP)
         self.let_go()
         until(lambda: self.host.leads(self.election), "the host of the waiter leads")

@@ -4,10 +4,11 @@ from pathlib import Path
 from unittest import SkipTest
 
 import harness
-from harness import BIN, PYTHON, ROOT
+from harness import PYTHON, ROOT
+from harness.places import LIBRARIES
 from integration.ends import ways
 
-PACKAGES = ("Python", "asyncio", "Go", "Node", "Java")
+PACKAGES = ("Python", "asyncio", "Go", "Node", "Java", "Cpp")
 WAYS = ("run", *PACKAGES, "C", "HTTP")
 # `run` ends with status 124 after --wait.
 LOOP = 'while :; do "$@"; [ $? = 124 ] || exit; echo "timeout: "; done'
@@ -22,10 +23,10 @@ class Programs(ways.Programs):
 
     def build_c(self):
         harness.need("cc")
-        if not (BIN.parent / "libbellwether.so").exists():
-            raise SkipTest("libbellwether.so is not in the folder above the programs")
+        if not (LIBRARIES / "libbellwether.so").exists():
+            raise SkipTest("libbellwether.so is not in the folder above BELLWETHER_BIN")
         harness.run("cc", "-I", ROOT / "client", "-o", *self._commands["C"], self.sources / "waiter.c",
-                    "-L", BIN.parent, f"-Wl,-rpath,{BIN.parent}", "-lbellwether")
+                    "-L", LIBRARIES, f"-Wl,-rpath,{LIBRARIES}", "-lbellwether")
 
     def command(self, way, variables):
         if way != "run":

@@ -47,7 +47,7 @@ class Story(harness.TestCase):
     def test_the_node_and_the_subscriber_are_those_of_the_files(self) -> None:
         node, = tomllib.loads(*manual.blocks("README.md", "toml"))["node"]
         self.assertIn(node, tomllib.loads((ROOT / story.FILE).read_text())["node"])
-        for code in *manual.blocks("README.md", "cpp"), *story.SUBSCRIBE.splitlines():
+        for code in *manual.blocks("README.md", "cpp", "Three uses"), *story.SUBSCRIBE.splitlines():
             self.assertIn(code, (ROOT / "client/examples/subscriber.cpp").read_text())
 
 

@@ -35,15 +35,15 @@ protected:
 TEST_F(TheCInterfaceInRealTime, StandsActsAndStops) {
     bw_session* session = bw_session_open(run_dir_.c_str(), "backups", nullptr, 0);
     ASSERT_NE(session, nullptr);
-    bw_guard* guard = bw_session_guard(session);
     (void)await(session, BW_JOINED);
     EXPECT_EQ(node_.await<session::Campaign>()->election.view(), "backups");
-    EXPECT_EQ(bw_guard_may_act(guard), 0);
+    EXPECT_EQ(bw_guard_open(session, 0), nullptr);
 
     node_.grant({1001}, 1h);
     const bw_event granted = await(session, BW_GRANTED);
     EXPECT_EQ(granted.token, 1001U);
     EXPECT_GT(granted.time_ns, protocol::ns_of(now()));
+    bw_guard* guard = bw_guard_open(session, granted.token);
     EXPECT_EQ(bw_guard_token(guard), 1001U);
     EXPECT_EQ(bw_session_hold(session, 7), 1);
     EXPECT_EQ(await(session, BW_HELD).token, 7U);
@@ -51,8 +51,12 @@ TEST_F(TheCInterfaceInRealTime, StandsActsAndStops) {
     node_.revoke({1001}, protocol::Reason::drain, 1h);
     EXPECT_STREQ(await(session, BW_REVOKE).text, "drain");
     EXPECT_EQ(bw_guard_may_act(guard), 0);
+    EXPECT_EQ(bw_guard_granted_token(guard), 1001U);
     bw_session_revoked(session);
     EXPECT_TRUE(node_.await<session::Revoked>());
+    node_.grant({2001}, 1h);
+    (void)await(session, BW_GRANTED);
+    EXPECT_EQ(bw_guard_may_act(guard), 0);
 
     bw_session_close(session);
     EXPECT_TRUE(node_.await<session::Resign>());

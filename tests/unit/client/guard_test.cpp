@@ -25,55 +25,61 @@ using namespace std::chrono_literals;
 
 class GuardAgainstTheRealClock : public ::testing::Test {
 protected:
+    Guard give(protocol::Token token, protocol::Time clock, protocol::Time valid_until) {
+        mandate_.give(token, clock, valid_until);
+        return mandate_.guard(token);
+    }
+
     Mandate mandate_;
-    Guard guard_ = mandate_.guard();
+    Guard guard_ = give({1001}, now(), now() + 1h);
 };
 
-TEST_F(GuardAgainstTheRealClock, SaysNoBeforeAnythingWasGranted) {
-    EXPECT_FALSE(guard_.may_act());
-    EXPECT_EQ(guard_.token().value, 0U);
+TEST_F(GuardAgainstTheRealClock, SaysNoForATokenThatWasNotGranted) {
+    EXPECT_FALSE(mandate_.guard({2001}).may_act());
+    EXPECT_EQ(mandate_.guard({2001}).token().value, 0U);
 }
 
 TEST_F(GuardAgainstTheRealClock, SaysYesOnlyFromTheNodesClockUntilTheDeadline) {
-    mandate_.give({1001}, now(), now() + 1h);
     EXPECT_TRUE(guard_.may_act());
     EXPECT_EQ(guard_.token().value, 1001U);
-
-    mandate_.give({1001}, now(), now());
-    EXPECT_FALSE(guard_.may_act());
-
-    // As if the deadline came from another time namespace.
-    mandate_.give({1001}, now() + 1h, now() + 2h);
-    EXPECT_FALSE(guard_.may_act());
-    EXPECT_EQ(guard_.token().value, 0U);
+    EXPECT_FALSE(give({2001}, now(), now()).may_act());
+    EXPECT_FALSE(give({3001}, now() + 1h, now() + 2h).may_act());  // As if from another time namespace.
 }
 
-TEST_F(GuardAgainstTheRealClock, SaysNoWithoutBeingToldOnceTheDeadlineIsOver) {
-    mandate_.give({1001}, now(), now() + 20ms);
+TEST_F(GuardAgainstTheRealClock, SaysNoForGoodOnceItHasFoundTheDeadlinePassed) {
+    const Guard copy = give({1001}, now(), now() + 20ms);
     while (now() < guard_.valid_until()) {
     }
+    EXPECT_FALSE(mandate_.has_expired());
     EXPECT_FALSE(guard_.may_act());
+    EXPECT_TRUE(mandate_.has_expired());
+    EXPECT_FALSE(give({1001}, now(), now() + 1h).may_act());
+    EXPECT_FALSE(copy.may_act());
 }
 
-TEST_F(GuardAgainstTheRealClock, SaysNoOnceWithdrawnAndYesWhenGivenAgain) {
+TEST_F(GuardAgainstTheRealClock, TakesALateExtensionIfItHasNotSaidNo) {
+    mandate_.give({1001}, now(), now());
     mandate_.give({1001}, now(), now() + 1h);
-    mandate_.withdraw();
+    EXPECT_TRUE(guard_.may_act());
+}
+
+TEST_F(GuardAgainstTheRealClock, DoesNotOutliveItsTokenButStillNamesIt) {
+    EXPECT_EQ(give({2001}, now(), now() + 1h).token().value, 2001U);
     EXPECT_FALSE(guard_.may_act());
-    mandate_.give({2001}, now(), now() + 1h);
-    EXPECT_EQ(guard_.token().value, 2001U);
+    EXPECT_EQ(guard_.token().value, 0U);
+    EXPECT_EQ(guard_.granted_token().value, 1001U);
 }
 
 TEST_F(GuardAgainstTheRealClock, OutlivesItsMandateAndSaysNo) {
     std::optional<Mandate> mandate{std::in_place};
-    const Guard guard = mandate->guard();
     mandate->give({1001}, now(), now() + 1h);
+    const Guard guard = mandate->guard({1001});
     EXPECT_TRUE(guard.may_act());
     mandate.reset();
     EXPECT_FALSE(guard.may_act());
 }
 
 TEST_F(GuardAgainstTheRealClock, AForkedChildDoesNotInheritLeadership) {
-    mandate_.give({1001}, now(), now() + 1h);
     const pid_t child = ::fork();
     ASSERT_GE(child, 0);
     if (child == 0) ::_exit(guard_.may_act() ? 1 : 0);
@@ -91,7 +97,6 @@ double cpu_ns() {
 
 // A call to the kernel takes longer than this.
 TEST_F(GuardAgainstTheRealClock, AnswersAboutAsFastAsTheClock) {
-    mandate_.give({1001}, now(), now() + 1h);
     constexpr int calls = 200'000;
     std::int64_t seen = 0;
     int yes = 0;
@@ -113,29 +118,19 @@ TEST_F(GuardAgainstTheRealClock, AnswersAboutAsFastAsTheClock) {
     EXPECT_LT(ratios[2], 5);
 }
 
-// Each term is over before the next one begins, so a reader sees increasing tokens, and none that was withdrawn before
-// it asked.
-TEST_F(GuardAgainstTheRealClock, OtherThreadsNeverSeeATokenThatIsOver) {
-    std::atomic<std::uint64_t> over{0};
-    std::atomic<bool> done{false};
-    std::atomic<unsigned> seen{0};
-    std::thread reader{[&] {
-        while (!done) {
-            const std::uint64_t at_least = over.load() + 1;
-            const std::uint64_t token = guard_.token().value;
-            if (token == 0) continue;
-            ++seen;
-            EXPECT_GE(token, at_least);
-        }
-    }};
-    // Continue until the reader has seen enough values.
-    for (std::uint64_t token = 1; seen < 1000; ++token) {
-        mandate_.give({token}, now(), now() + 1h);
-        mandate_.withdraw();
-        over = token;
+TEST_F(GuardAgainstTheRealClock, NeverSaysYesAfterANoThatRacesWithAnExtension) {
+    for (std::uint64_t token = 2001; token < 2201; ++token) {
+        const Guard guard = give({token}, now(), now() + 200us);
+        std::atomic<bool> has_said_no{false};
+        const std::jthread reader{[&] {
+            while (guard.may_act()) continue;
+            has_said_no = true;
+        }};
+        for (int extension = 0; extension < 1000 && !has_said_no; ++extension)
+            mandate_.give({token}, now(), now() + 1us);
+        while (!has_said_no) std::this_thread::yield();
+        ASSERT_FALSE(give({token}, now(), now() + 1h).may_act());
     }
-    done = true;
-    reader.join();
 }
 
 }  // namespace

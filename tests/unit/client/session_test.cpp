@@ -11,9 +11,10 @@
 #include <future>
 #include <map>
 #include <memory>
-#include <new>
 #include <optional>
+#include <stdexcept>
 #include <string>
+#include <system_error>
 #include <vector>
 
 #include "client/clock.hpp"
@@ -103,12 +104,11 @@ TEST_F(SessionInRealTime, CampaignsWithWhatItWasGiven) {
 
 TEST_F(SessionInRealTime, MayActFromTheGrantOn) {
     join();
-    const Guard guard = session_->guard();
-    EXPECT_FALSE(guard.may_act());
+    EXPECT_THROW((void)session_->guard(session_->token()), std::invalid_argument);
     node_->grant(first, 1h);
     const auto granted = await<Granted>();
     ASSERT_TRUE(granted);
-    EXPECT_EQ(guard.token(), first);
+    EXPECT_EQ(session_->guard(first).token(), first);
     EXPECT_EQ(session_->token(), first);
     EXPECT_EQ(session_->valid_until(), granted->valid_until);
 }
@@ -119,7 +119,7 @@ TEST_F(SessionInRealTime, AnExtensionMovesTheDeadline) {
     node_->extend(first, 2h);
     const auto extended = await<Extended>();
     EXPECT_EQ(extended->token, first);
-    EXPECT_EQ(session_->guard().valid_until(), extended->valid_until);
+    EXPECT_EQ(session_->guard(first).valid_until(), extended->valid_until);
 }
 
 class LockInRealTime : public SessionInRealTime {
@@ -137,7 +137,7 @@ protected:
 
 TEST_F(LockInRealTime, GoesOnAfterAStallIfAnExtensionIsOnItsWay) {
     stall_under_lock();
-    auto answer = std::async(std::launch::async, [guard = session_->guard()] { return guard.may_act(); });
+    auto answer = std::async(std::launch::async, [guard = session_->guard(first)] { return guard.may_act(); });
     node_->extend(first, 1h);
     const auto event = session_->next(0ms);
     EXPECT_TRUE(event && std::holds_alternative<Extended>(*event));
@@ -146,10 +146,50 @@ TEST_F(LockInRealTime, GoesOnAfterAStallIfAnExtensionIsOnItsWay) {
 
 TEST_F(LockInRealTime, AllowsNoStepAfterAStallIfTheDaemonHasStalledToo) {
     stall_under_lock();
-    EXPECT_FALSE(session_->guard().may_act());
+    EXPECT_FALSE(session_->guard(first).may_act());
     const auto event = session_->next(0ms);  // A program on one thread takes its next step unless it gets this.
     EXPECT_TRUE(event && std::holds_alternative<Lost>(*event));
-    EXPECT_FALSE(session_->guard().may_act());
+    EXPECT_FALSE(session_->guard(first).may_act());
+}
+
+TEST_F(LockInRealTime, DoesNotWaitForAnExtensionAfterNeverWait) {
+    stall_under_lock();
+    session_->never_wait();
+    EXPECT_FALSE(session_->next(0ms));
+    EXPECT_EQ(await<Lost>(), Lost{first});
+}
+
+TEST_F(LockInRealTime, SaysWhetherTheDaemonHasAcceptedItsRelease) {
+    for (const bool has_daemon : {true, false}) {
+        session_ =
+            std::make_unique<Session>(context_, run_dir_, session::Campaign{.election = election_, .is_lock = true});
+        ASSERT_TRUE(await<Joined>());
+        node_->grant(first, 1h);
+        ASSERT_TRUE(await<Granted>());
+        if (!has_daemon) node_.reset();
+        EXPECT_EQ(session_->resign(), has_daemon);
+    }
+}
+
+TEST_F(SessionInRealTime, AnEndThatCrossesARefusalIsNotAccepted) {
+    lead(first, 1h);
+    node_->refuse("silent");
+    EXPECT_FALSE(session_->ended(0));
+}
+
+TEST_F(SessionInRealTime, GivesUpATokenWhoseGuardHasSaidNoThoughAnExtensionWaits) {
+    lead(first, 2s);
+    const Guard guard = session_->guard(first);
+    node_->extend(first, 1h);
+    ASSERT_TRUE(tests::eventually([&] { return !guard.may_act(); }));
+    const auto event = session_->next(0ms);
+    EXPECT_TRUE(event && std::holds_alternative<Lost>(*event));
+    EXPECT_EQ(node_->await<session::Revoked>()->token, first);
+
+    node_->grant(second, 1h);
+    ASSERT_TRUE(await<Granted>());
+    EXPECT_FALSE(guard.may_act());
+    EXPECT_TRUE(session_->guard(second).may_act());
 }
 
 TEST_F(SessionInRealTime, IsLostAtTheDeadlineByItself) {
@@ -157,7 +197,7 @@ TEST_F(SessionInRealTime, IsLostAtTheDeadlineByItself) {
     const auto until = *session_->valid_until();
     EXPECT_EQ(await<Lost>(), Lost{first});
     EXPECT_GE(now(), until);
-    EXPECT_FALSE(session_->guard().may_act());
+    EXPECT_FALSE(session_->guard(first).may_act());
     EXPECT_EQ(node_->await<session::Revoked>()->token, first);
 
     node_->grant(second, 1h);
@@ -170,7 +210,7 @@ TEST_F(SessionInRealTime, StopsWhenAskedAndSaysSo) {
     const auto revoke = await<Revoke>();
     ASSERT_TRUE(revoke);
     EXPECT_EQ(revoke->reason, protocol::Reason::drain);
-    EXPECT_FALSE(session_->guard().may_act());
+    EXPECT_FALSE(session_->guard(first).may_act());
     EXPECT_EQ(session_->token(), first);  // The process may finish what it has begun.
 
     session_->revoked();
@@ -185,16 +225,18 @@ TEST_F(SessionInRealTime, WhoIsAskedToStopIsExtendedMeanwhileAndMayBeginNothing)
     node_->extend(first, 2h);
     const auto extended = await<Extended>();
     EXPECT_EQ(session_->valid_until(), extended->valid_until);
-    EXPECT_FALSE(session_->guard().may_act());
+    EXPECT_FALSE(session_->guard(first).may_act());
 }
 
-TEST_F(SessionInRealTime, AHandOverThatWasGivenUpGrantsTheSameTokenAgain) {
+TEST_F(SessionInRealTime, OnlyANewGuardServesATokenThatIsGrantedAgain) {
     lead(first, 1h);
+    const Guard old = session_->guard(first);
     node_->revoke(first, protocol::Reason::drain, 1h);
     ASSERT_TRUE(await<Revoke>());
     node_->grant(first, 1h);
     EXPECT_EQ(await<Granted>()->token, first);
-    EXPECT_EQ(session_->guard().token(), first);
+    EXPECT_EQ(session_->guard(first).token(), first);
+    EXPECT_FALSE(old.may_act());
 }
 
 TEST_F(SessionInRealTime, ATokenThatIsNotHeldIsGivenBackAtOnce) {
@@ -203,7 +245,7 @@ TEST_F(SessionInRealTime, ATokenThatIsNotHeldIsGivenBackAtOnce) {
     node_->extend(second, 1h);
     ASSERT_TRUE(await<Extended>());
     EXPECT_EQ(node_->await<session::Revoked>()->token, first);
-    EXPECT_EQ(session_->guard().token(), second);
+    EXPECT_EQ(session_->guard(second).token(), second);
 }
 
 TEST_F(SessionInRealTime, AGrantWhoseTimeIsOverBeginsNothing) {
@@ -242,7 +284,7 @@ TEST_F(SessionInRealTime, ADeadlineOnAnotherClockEndsIt) {
     node_->say(Granted{.token = first, .valid_until = now() + 2h, .clock = now() + 1h});
     EXPECT_EQ(await<Refused>()->reason, "clock");
     EXPECT_TRUE(session_->is_over());
-    EXPECT_FALSE(session_->guard().may_act());
+    EXPECT_FALSE(session_->guard(first).may_act());
     EXPECT_TRUE(node_->await<session::Resign>());
 }
 
@@ -262,7 +304,7 @@ TEST_F(SessionInRealTime, NamesTheProcessesItWorksThrough) {
 
 TEST_F(SessionInRealTime, ResignsWhenItGoes) {
     lead(first, 1h);
-    const Guard guard = session_->guard();
+    const Guard guard = session_->guard(first);
     session_.reset();
     EXPECT_FALSE(guard.may_act());
     EXPECT_TRUE(node_->await<session::Resign>());
@@ -298,7 +340,7 @@ TEST_F(SessionInRealTime, AForgottenSessionStopsAtOnceAndStandsAgain) {
     lead(first, 1h);
     node_->refuse("unknown");
     EXPECT_EQ(await<Lost>(), Lost{first});
-    EXPECT_FALSE(session_->guard().may_act());
+    EXPECT_FALSE(session_->guard(first).may_act());
     EXPECT_TRUE(await<Joined>());
 }
 
@@ -325,10 +367,10 @@ TEST_F(SessionInRealTime, KeepsItsTokenUntilTheDeadlineWhileTheDaemonRestarts) {
     lead(first, 1h);
     node_.reset();
     EXPECT_TRUE(await<Waiting>());
-    EXPECT_TRUE(session_->guard().may_act());
+    EXPECT_TRUE(session_->guard(first).may_act());
     node_.emplace(run_dir_, protocol::Incarnation{2});
     EXPECT_TRUE(await<Joined>());
-    EXPECT_EQ(session_->guard().token(), first);
+    EXPECT_EQ(session_->guard(first).token(), first);
     node_->grant(second, 1h);
     EXPECT_EQ(await<Granted>()->token, second);
 }
@@ -380,27 +422,21 @@ TEST_F(SessionInRealTime, SendingHidesNoMessageFromAnEventLoop) {
     EXPECT_EQ(::poll(&item, 1, 200), 1);  // Sooner than the next `alive` is due, which would wake it, too.
 }
 
-// A sanitizer needs more address space all the time.
-#ifndef BELLWETHER_SANITIZED
-TEST_F(SessionInRealTime, LeavesNoDescriptorBehindIfThereIsNoMemory) {
+TEST_F(SessionInRealTime, LeavesNoDescriptorBehindIfItGetsOnlyOne) {
     const auto fails_cleanly = [this] {
-        const auto before = open_descriptors();
-        rlimit usual{};
-        ::getrlimit(RLIMIT_AS, &usual);
-        const rlimit none{.rlim_cur = 0, .rlim_max = usual.rlim_max};
-        ::setrlimit(RLIMIT_AS, &none);
+        const int next = ::dup(STDERR_FILENO);
+        ::close(next);
+        const rlimit one_more{.rlim_cur = static_cast<rlim_t>(next) + 1, .rlim_max = static_cast<rlim_t>(next) + 1};
+        ::setrlimit(RLIMIT_NOFILE, &one_more);
         try {
             (void)new_session();
-        } catch (const std::bad_alloc&) {
-            ::setrlimit(RLIMIT_AS, &usual);
-            return open_descriptors() == before;
+        } catch (const std::system_error&) {
+            return ::dup(STDERR_FILENO) == next;
         }
         return false;
     };
-    // In a child, which lacks the threads of libzmq: they abort if they get no memory.
     EXPECT_EXIT(::_exit(fails_cleanly() ? 0 : 1), ::testing::ExitedWithCode(0), "");
 }
-#endif
 
 // An executed command must not keep these descriptors open.
 TEST_F(SessionInRealTime, NoDescriptorOfItSurvivesExec) {

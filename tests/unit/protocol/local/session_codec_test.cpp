@@ -33,6 +33,8 @@ std::vector<FromProcess> one_of_each_process_message() {
             Alive{.condition = Condition{.health = Health::fails, .text = "no licence"}},
             Revoked{.token = {8001}},
             Campaign{.is_lock = true, .is_inner = true},
+            Campaign{.is_package = true},
+            Alive{.exit_status = 1, .failure = Failure::stuck},
             Resign{}};
 }
 

@@ -1,14 +1,14 @@
-// What is wrong while `run` waits, by the word of the daemon, and when to say that. All shards of a set share it, so
-// that the set says each cause once.
+// What is wrong while `run` or a call waits, by the word of the daemon, and when to say that. All shards of a set share
+// it, so that the set says each cause once.
 #pragma once
 
+#include <optional>
 #include <string>
 
 #include "client/session.hpp"
 #include "protocol/base/time.hpp"
-#include "tools/run/voice.hpp"
 
-namespace bellwether::run {
+namespace bellwether::client {
 
 class WaitCause {
 public:
@@ -17,17 +17,18 @@ public:
 
     explicit WaitCause(protocol::Time now) : silent_until_{now + silent_wait} {}
 
-    // A pause is said at once, unless `run` prints only failures.
-    void hear(const client::Waiting& waiting, bool is_quiet);
+    // A pause is said at once, unless the caller is quiet.
+    void hear(const Waiting& waiting, bool is_quiet);
+    void begin_again(protocol::Time now) { silent_until_ = now + silent_wait; }
     void note_join(protocol::Time now);
-    void end() { cause_ = line_ = said_ = ""; }  // The command may start, or the daemon is gone.
+    void end() { cause_ = line_ = said_ = ""; }  // The work may start, or the daemon is gone.
 
     [[nodiscard]] const std::string& text() const { return cause_; }  // "" if the daemon has named none.
     [[nodiscard]] bool was_said() const { return !said_.empty(); }
     void note_said() { said_ = line_; }  // In other words.
 
     [[nodiscard]] protocol::Time next_deadline() const;
-    void say_if_due(protocol::Time now, Voice& voice);
+    [[nodiscard]] std::optional<std::string> take_line(protocol::Time now);  // Nothing before that deadline.
 
 private:
     protocol::Time silent_until_;
@@ -37,4 +38,4 @@ private:
     bool is_urgent_{};
 };
 
-}  // namespace bellwether::run
+}  // namespace bellwether::client

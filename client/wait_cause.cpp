@@ -1,11 +1,11 @@
-#include "tools/run/wait_cause.hpp"
+#include "client/wait_cause.hpp"
 
 #include <algorithm>
 #include <chrono>
 
-namespace bellwether::run {
+namespace bellwether::client {
 
-void WaitCause::hear(const client::Waiting& waiting, bool is_quiet) {
+void WaitCause::hear(const Waiting& waiting, bool is_quiet) {
     const bool has_ended = waiting.cause == "not_leading";
     cause_ = has_ended ? "" : waiting.text;
     line_ = has_ended && !was_said() ? "" : waiting.text;
@@ -24,10 +24,10 @@ protocol::Time WaitCause::next_deadline() const {
     return is_urgent_ ? protocol::long_ago : silent_until_;
 }
 
-void WaitCause::say_if_due(protocol::Time now, Voice& voice) {
-    if (now < next_deadline()) return;
-    voice.say(line_ + "; waiting");
+std::optional<std::string> WaitCause::take_line(protocol::Time now) {
+    if (now < next_deadline()) return std::nullopt;
     note_said();
+    return line_ + "; waiting";
 }
 
-}  // namespace bellwether::run
+}  // namespace bellwether::client
