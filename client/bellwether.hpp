@@ -73,7 +73,7 @@ public:
     // The fencing token. It never changes, so the last step has it in the grace, too.
     [[nodiscard]] std::uint64_t token() const noexcept;
     // Sleeps, but not beyond the end of the leadership. Returns may_act().
-    bool wait(std::chrono::nanoseconds span) const;
+    bool wait(std::chrono::duration<double> span) const;
     // For calls that block. It can come late after a stall, so ask may_act(), too. The first call starts a thread for
     // its callbacks, which blocks all signals.
     [[nodiscard]] std::stop_token stop_token() const;

@@ -169,8 +169,7 @@ private:
     // session neither gives a lost token back nor connects again by itself.
     Session(zmq::context_t& context, std::filesystem::path run_dir, protocol::session::Campaign campaign,
             std::unique_ptr<Alarm> alarm, bool is_of_seat);
-    // Says how the run has ended, and keeps the token.
-    void report_end(const protocol::session::Resign& end);
+    void report_with_receipt(const protocol::session::Alive& news);
     [[nodiscard]] bool is_cut_off() const { return stage_ == Stage::apart && due_ == protocol::never; }
     [[nodiscard]] bool awaits_receipt() const { return stage_ == Stage::leaving || report_due_ != protocol::never; }
 
@@ -233,7 +232,7 @@ private:
     std::string said_;  // Text of the last Waiting, which is not repeated.
     Joined joined_{};  // The last one.
     Receipt receipt_{};
-    protocol::Time report_due_ = protocol::never;  // Until then it waits for the daemon to read report_end().
+    protocol::Time report_due_ = protocol::never;  // Until then it waits for the receipt of a report.
     protocol::Duration killed_after_{};
 };
 

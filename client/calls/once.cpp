@@ -20,8 +20,12 @@ std::expected<Ran, Error> once(std::string_view name, std::chrono::seconds per, 
         return std::unexpected{error};
     }
     const auto term = seat->begin();
+    call.await_receipt(locked,
+                       *seat);  // Of the start. Otherwise the mesh could not tell whether a crashed job had begun.
     Job job{Leadership{term}, seat->slot()};
-    const Run run = call.run(locked, *seat, *term, [&] { work(job); });
+    const Run run = call.run(locked, *seat, *term, [&] {
+        if (term->lasts()) work(job);
+    });
 
     // Without a status, the job is recorded as interrupted. No host repeats it, so none waits for the last deadline.
     seat->finish(!run.reason.empty() ? Farewell{}

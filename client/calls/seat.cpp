@@ -55,7 +55,7 @@ std::shared_ptr<Term> Seat::begin() {
     covered_until_ = *session_.valid_until();
     ends_early_at_ = never;
     owes_start_ = campaign().reports_start;
-    if (campaign().once) session_.started();
+    if (campaign().once) session_.report_with_receipt({.has_started = true});
     go_on();
     return term_;
 }
@@ -65,9 +65,10 @@ void Seat::ask_to_stop() {
 }
 
 void Seat::finish(std::optional<Farewell> farewell, bool may_go_on) {
-    if (!term_ || release_at_ != never) return;  // The work was given up as stuck.
+    const bool was_stuck = release_at_ != never;
+    if (!term_ || (was_stuck && !campaign().once)) return;  // Only a job has not told the daemon of that yet.
     watch_work();
-    farewell_ = farewell;
+    if (!was_stuck) farewell_ = farewell;
     may_go_on ? release_later() : release();
     go_on();
 }
@@ -77,7 +78,7 @@ void Seat::leave(Farewell farewell) {
     farewell.is_unused = !term_;
     farewell_ = farewell;
     if (term_) {  // Its work may still act, so the token goes back later.
-        if (farewell.exit_status) session_.report_end(farewell);
+        report_end();
     } else if (is_connected() && !has_joined_) {
         joins_until_ = now() + longest_join;
     } else {
@@ -106,7 +107,13 @@ void Seat::abandon() {
 
 void Seat::release_later() {
     release_at_ = session_.valid_until().value_or(now());
-    if (farewell_ && farewell_->exit_status && !campaign().once) session_.report_end(*farewell_);
+    report_end();
+}
+
+// A job tells its end only when it resigns.
+void Seat::report_end() {
+    if (!farewell_ || !farewell_->exit_status || campaign().once) return;
+    session_.report_with_receipt({.exit_status = farewell_->exit_status, .failure = farewell_->failure});
 }
 
 // That may be a newer token than the work's: the daemon grants one if a step outlasts its grace.

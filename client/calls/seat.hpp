@@ -85,6 +85,7 @@ private:
     void watch_work();
     void give_up_as_stuck();
     void release_later();
+    void report_end();
     void release();
     void resign();
 

@@ -120,7 +120,7 @@ std::expected<void, Error> Share::tend(Place& place) {
     if (place.sign && (place.sign->is_over() || !place.is_at_work)) {
         if (auto cleared = clear(place, place.sign); !cleared) return cleared;
     }
-    if (place.is_at_work || !place.seat) return {};
+    if (place.thread.joinable() || !place.seat) return {};
     if (place.seat->is_over()) return clear(place, place.seat);
     if (place.seat->is_granted()) begin(place);
     return {};

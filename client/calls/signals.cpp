@@ -34,17 +34,15 @@ struct sigaction& earlier_action(int signal) { return earlier_actions[signal == 
 void at_signal(int signal, siginfo_t* info, void* context) {
     const int error = errno;
     const struct sigaction& earlier = earlier_action(signal);
-    if (Listener& own = *listener;
-        own.pid != ::getpid()) {  // A child gets what it would have got without this handler.
+    if (Listener& own = *listener; own.pid != ::getpid()) {
+        // A child gets what it would have got without this handler.
         ::sigaction(signal, &earlier, nullptr);
         (void)::raise(signal);
     } else {
         ::sem_post(&own.signalled);
-        if ((earlier.sa_flags & SA_SIGINFO) != 0) {
-            earlier.sa_sigaction(signal, info, context);
-        } else if (earlier.sa_handler != SIG_DFL) {
-            earlier.sa_handler(signal);
-        }
+        if (earlier.sa_handler != SIG_DFL)
+            (earlier.sa_flags & SA_SIGINFO) != 0 ? earlier.sa_sigaction(signal, info, context)
+                                                 : earlier.sa_handler(signal);
     }
     errno = error;
 }

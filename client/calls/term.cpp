@@ -19,8 +19,9 @@ bool Leadership::may_act() const noexcept {
 
 std::uint64_t Leadership::token() const noexcept { return term_->token().value; }
 
-bool Leadership::wait(std::chrono::nanoseconds span) const {
-    if (may_act()) term_->sleep(span);
+bool Leadership::wait(std::chrono::duration<double> span) const {
+    const auto bounded = std::clamp<decltype(span)>(span, {}, std::chrono::years{100});
+    if (may_act()) term_->sleep(std::chrono::ceil<protocol::Duration>(bounded));
     return may_act();
 }
 
@@ -46,7 +47,7 @@ void Term::note_sign_of_life() noexcept {
 }
 
 void Term::sleep(Duration span) {
-    const Time until = client::now() + std::clamp<Duration>(span, {}, std::chrono::years{100});
+    const Time until = client::now() + span;
     for (Locked locked{keeper_.mutex()}; !has_ended_ && client::now() < until;) wait_until(ended_, locked, until);
 }
 

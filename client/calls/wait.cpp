@@ -106,12 +106,10 @@ Duration Wait::pause_after(Time now, const std::optional<client::Waiting>& met) 
     return std::clamp((now - since_) / 2, usual_pause, longest_pause_at_limit);
 }
 
-Time Wait::next_line_at() const {
-    return hindrance_.empty() || hindrance_ == logged_hindrance_ ? to_log_.next_deadline() : protocol::long_ago;
-}
+Time Wait::next_line_at() const { return has_new_hindrance() ? protocol::long_ago : to_log_.next_deadline(); }
 
 std::optional<std::string> Wait::take_line(Time now) {
-    if (next_line_at() != protocol::long_ago || hindrance_.empty()) return to_log_.take_line(now);
+    if (!has_new_hindrance()) return to_log_.take_line(now);
     logged_hindrance_ = hindrance_;
     return hindrance_ + "; waiting";
 }

@@ -35,6 +35,7 @@ public:
 private:
     void hear_cause(protocol::Time now, const client::Waiting& waiting);
     void hear_hindrance(const client::Waiting& waiting);
+    [[nodiscard]] bool has_new_hindrance() const { return !hindrance_.empty() && hindrance_ != logged_hindrance_; }
 
     const protocol::session::Campaign* campaign_;
     protocol::Time since_;

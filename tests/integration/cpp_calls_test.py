@@ -119,6 +119,12 @@ class Reports(_Calls):
             self.assertRegex(call.output(), "interrupted: .* the daemon has not accepted its end")
         a.kill()
 
+    def test_a_job_that_crashes_at_once_has_begun(self):
+        a, = self.mesh("a")
+        for job in "abcdef":
+            a.run(self.program, "once", job, "crashes", status=-signal.SIGKILL)
+            self.assertEqual(a.run(self.program, "once", job, "returns", env={"TIMEOUT": "5"}).out, "done\n")
+
     def test_a_shard_that_hangs_is_named_until_it_returns(self):
         a, b, _ = self.mesh(lease=2)
         hung = self.begin(a, "1", "orders", "waits", STUCK_AFTER="1")
@@ -151,13 +157,24 @@ class Process(_Calls):
         until(lambda: locks.output().count("ends") == 40, "all have been told", 5)
         a.resume()
 
+    def test_after_its_own_stall_each_shard_whose_guard_has_said_no_begins_anew(self):
+        a, = self.mesh("a", lease=1)
+        shards = a.spawn(self.program, 64, "orders", "blocks")
+        for terms in 64, 128, 192:
+            until(lambda: shards.output().count("begins") >= terms, "all shards have begun")
+            shards.send_signal(signal.SIGSTOP)
+            time.sleep(1.5)
+            shards.send_signal(signal.SIGCONT)
+            until(lambda: shards.output().count("ends") >= terms, "all have been told")
+
     def test_may_act_makes_no_system_call(self):
         a, = self.mesh("a")
         a.run(self.program, "lock", "stock", "asks", env={"STUCK_AFTER": "60"})
 
     def test_a_child_of_fork_takes_its_own_lock(self):
         a, = self.mesh("a")
-        self.assertEqual(a.run(self.program, "lock", "stock", "forks").out, "begins\nthe child has had its lock\ndone\n")
+        said = a.run(self.program, "lock", "stock", "forks").out
+        self.assertEqual(said, "begins\nthe child has had its lock\ndone\n")
 
     def test_a_call_in_a_wrong_directory_says_so_at_once(self):
         a, = self.mesh("a")

@@ -9,11 +9,13 @@
 
 #include <array>
 #include <chrono>
+#include <csignal>
 #include <cstddef>
 #include <cstdlib>
 #include <filesystem>
 #include <future>
 #include <iostream>
+#include <latch>
 #include <map>
 #include <stdexcept>
 #include <string>
@@ -54,6 +56,17 @@ void books(const Leadership& lead) {
     works(lead);
 }
 
+// The work blocks on its stop token, while another thread asks the guard.
+void blocks(const Leadership& lead) {
+    const std::jthread asker{[lead] {
+        while (lead.may_act()) std::this_thread::sleep_for(20ms);
+    }};
+    std::latch told{1};
+    const std::stop_callback at_end{lead.stop_token(), [&] { told.count_down(); }};
+    told.wait();
+    say("ends");
+}
+
 // The kernel kills the process at any system call but those of the clock and of the exit.
 void asks_without_the_kernel(const Leadership& lead) {
     std::array<sock_filter, 5> rules{{BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(seccomp_data, nr)),
@@ -87,6 +100,8 @@ const std::map<std::string, void (*)(const Leadership&)> all_work{
          std::async(std::launch::async, [] { until_go(), throw std::runtime_error{"disk full"}; }).get();
      }},
     {"books", books},
+    {"blocks", blocks},
+    {"crashes", [](const Leadership&) { ::kill(::getpid(), SIGKILL); }},
     {"asks", asks_without_the_kernel},
     {"forks", forks},
 };

@@ -37,7 +37,7 @@ void sleep_until_told(const bellwether::Leadership& held) {
     std::condition_variable_any{}.wait(locked, held.stop_token(), [] { return false; });
 }
 
-void lock(const std::string& call, const std::string& name, const bellwether::Options& options);
+void take_lock(const std::string& call, const std::string& name, const bellwether::Options& options);
 
 void obey(const std::string& call, const std::string& name, const bellwether::Leadership& held) {
     for (;;) {
@@ -50,12 +50,12 @@ void obey(const std::string& call, const std::string& name, const bellwether::Le
         if (order == (is_told ? "regret" : "fail")) throw std::runtime_error{"error of " + call};
         if (is_told) return;
         if (order == "exit") std::_Exit(3);
-        if (order == "nest") lock(call + "-inner", name, {.timeout = 500ms});
+        if (order == "nest") take_lock(call + "-inner", name, {.timeout = 500ms});
         if (!order.empty()) return;
     }
 }
 
-void lock(const std::string& call, const std::string& name, const bellwether::Options& options) try {
+void take_lock(const std::string& call, const std::string& name, const bellwether::Options& options) try {
     say(call, "asks");
     const auto work = [&](bellwether::Leadership& held) {
         say(call, "begins " + std::to_string(held.token()));
@@ -108,7 +108,7 @@ int main() {
             std::thread{[=, options = options_of(words), stop = stops[call]] mutable {
                 const std::stop_callback with_program{program, [&] { stop.request_stop(); }};
                 options.stop = stop.get_token();
-                lock(call, name, options);
+                take_lock(call, name, options);
             }}.detach();
         } else {
             const std::lock_guard locked{mutex};

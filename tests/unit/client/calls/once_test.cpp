@@ -46,6 +46,14 @@ TEST_F(AJobInRealTime, FailsByAnExceptionWithoutAWait) {
     EXPECT_EQ(await<session::Resign>("report")->exit_status, 1);
 }
 
+TEST_F(AJobInRealTime, ReportsThatItWasStuckBeforeItReturns) {
+    const auto hang = [](Job& job) { job.wait(std::chrono::hours::max()); };
+    auto call = start([&] { return bellwether::once("report", 24h, hang, with({.stuck_after = 100ms})); });
+    grant("report", {1001});
+    EXPECT_EQ(call.get().error().reason, "stuck");
+    EXPECT_EQ(await<session::Resign>("report")->failure, session::Failure::stuck);
+}
+
 TEST_F(AJobInRealTime, ReportsNoSuccessAfterItsStop) {
     auto call = start([&] { return bellwether::once("report", 24h, [&](Job&) { stop_.request_stop(); }, with()); });
     grant("report", {1001});
