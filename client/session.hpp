@@ -57,6 +57,7 @@ struct Waiting {
     std::string text{};
     std::string reason{};  // The word of a refusal for the present, or "clock" if the grants come too late.
     std::string cause{};  // The daemon's word, if the session stands: a reason of `pending` in docs/sessions.md.
+    bool is_in_circle{};  // With the cause "held": the call may be in a deadlock. Log the text.
     friend bool operator==(const Waiting& a, const Waiting& b) { return a.text == b.text; }
 };
 
@@ -193,7 +194,7 @@ private:
     std::optional<SessionEvent> on(const Refused& refused);  // One that is not final.
     std::optional<SessionEvent> on(const protocol::Announcement& announcement) { return announcement; }
     std::optional<SessionEvent> on(const protocol::session::Pending& pending) {
-        return Waiting{.text = pending.text, .cause = pending.reason};
+        return Waiting{.text = pending.text, .cause = pending.reason, .is_in_circle = pending.is_in_circle};
     }
     std::optional<SessionEvent> on_late(const Granted& granted);
     SessionEvent end_for_good(const Refused& refused);

@@ -9,7 +9,7 @@ void WaitCause::hear(const Waiting& waiting, bool is_quiet) {
     const bool has_ended = waiting.cause == "not_leading";
     cause_ = has_ended ? "" : waiting.text;
     line_ = has_ended && !was_said() ? "" : waiting.text;
-    is_urgent_ = was_said() || (waiting.cause == "paused" && !is_quiet);
+    is_urgent_ = was_said() || waiting.is_in_circle || (waiting.cause == "paused" && !is_quiet);
 }
 
 // The daemon tells a new session the cause again. If it has just restarted, it has not heard the voters yet.

@@ -110,6 +110,13 @@ groups:
           summary: "A fault has interrupted the work of {{ $labels.job }}: {{ $labels.code }}"
           description: "`bellwether status` has the details and the remedy."
 
+      - alert: BellwetherPossibleDeadlock
+        expr: group by (job) (bellwether_finding{code="possible_deadlock"})
+        labels: {severity: warning}
+        annotations:
+          summary: Holders of locks in {{ $labels.job }} wait for each other, which may be a deadlock
+          description: "`bellwether status` names the locks, hosts and processes, and the remedy."
+
       - alert: BellwetherServiceGone
         expr: group by (job, election) (bellwether_finding{code="service_gone"})
         for: 1m

@@ -23,7 +23,7 @@ function sharesOf(owners) {
 // A service that runs nowhere must not look like a lock that is free.
 const stressed = (judged, isMissed) => (isMissed && !isTrouble(judged) ? { ...judged, tone: 'risk' } : judged);
 
-function electionRow({ status, metadata }, { name, leader: judged, reason, missed }) {
+function electionRow({ status, metadata }, { name, leader: judged, reason, missed, taken, waiting: callers }) {
   const { leader, token, candidate, candidates, ready_workers: ready } = named(status.elections, name);
   // Only a voter that serves the workers knows how many there are.
   const workers = ready ? [status.workers.limit === 0 ? 'workers' : amount(ready, 'worker')] : [];
@@ -33,6 +33,10 @@ function electionRow({ status, metadata }, { name, leader: judged, reason, misse
     return [name, remark(isTrouble(judged) ? judged : stressed({ text: reason }, missed)), '', waiting];
   }
   const own = metadata.filter(({ elections }) => elections.includes(name)).map(({ value }) => metadataOf(name, value));
+  if (taken) {
+    const holder = [`a process on ${leader}`, html('div', { class: 'taken' }, taken), own];
+    return [name, holder, String(token), callers.length > 0 ? `waiting: ${joined(callers, 5, ', ')}` : 'none'];
+  }
   return [name, [candidate === 'session' ? `a process on ${leader}` : leader, own], String(token), waiting];
 }
 
@@ -49,8 +53,8 @@ function setRow({ status, metadata }, { name, owners: judged, missed }) {
     shares.length > 0 ? folded('shares', summary, shares) : summary];
 }
 
-// What lacks a leader comes first, and what needs none last.
-const needOf = ({ missed, idle }) => (missed ? 0 : idle ? 2 : 1);
+// What lacks a leader comes first, then a lock whose holder may hang, and what needs no leader last.
+const needOf = ({ missed, awaited, idle }) => (missed ? 0 : awaited ? 1 : idle ? 3 : 2);
 
 // Between its runs, a scheduled job is only in the table of jobs.
 function leaderTable(mesh) {

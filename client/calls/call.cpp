@@ -102,8 +102,11 @@ std::expected<void, Error> Call::await_grant(Locked& locked, Seat::Handle& seat,
                                              const std::function<void(Campaign&)>& prepare) {
     if (seat) wait_.begin_again(now());
     for (Time stands_at = now();;) {
-        if (seat && seat->refusal())
-            return std::unexpected{error(Error::Kind::refused, seat->refusal()->reason, seat->refusal()->text)};
+        if (seat && seat->refusal()) {
+            const auto& [reason, text] = *seat->refusal();
+            return std::unexpected{
+                error(reason == "deadlock" ? Error::Kind::timeout : Error::Kind::refused, reason, text)};
+        }
         if (is_stopped()) return std::unexpected{give_up(locked, seat.get())};
         if (seat && seat->is_granted()) return {};
         if (seat && seat->is_over()) {

@@ -16,12 +16,15 @@ std::expected<void, Error> lock(std::string_view name, const Work<Leadership>& w
     Call call{*campaign, options};
     Locked locked = call.lock();
     Seat::Handle seat;
-    const auto mark = [&](Campaign& next) { next.is_inner = nest.is_inner(); };
+    const auto mark = [&](Campaign& next) {
+        next.is_inner = nest.is_inner();
+        next.lock_call = {.is_endless = !options.timeout, .around = nest.locks_around()};
+    };
     if (auto granted = call.await_grant(locked, seat, mark); !granted) return granted;
     const auto term = seat->begin();
     Leadership held{term};
     const Run run = call.run(locked, *seat, *term, [&] {
-        const Nest::Entry entry{nest, term};
+        const Nest::Entry entry{nest, campaign->election, term};
         work(held);
     });
 

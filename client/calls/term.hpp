@@ -5,9 +5,12 @@
 #include <chrono>
 #include <condition_variable>
 #include <memory>
+#include <optional>
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <thread>
+#include <vector>
 
 #include "client/bellwether.hpp"
 #include "client/calls/keeper.hpp"
@@ -48,9 +51,14 @@ public:
     // Work that stops has no reason to ask any more, so it is not stuck within its grace.
     [[nodiscard]] protocol::Time stuck_at() const;
 
-    // The outermost lock around the work, unless this is that lock. It is set before the work begins.
-    std::shared_ptr<const Term> outermost_lock;
-    bool is_lock{};
+    // Only for a lock. It is set before the work begins.
+    struct AsLock {
+        protocol::ElectionName name;
+        std::thread::id thread;
+        std::shared_ptr<const Term> outermost;  // Of the locks around the work; null if there is none.
+        std::vector<std::weak_ptr<const Term>> around;
+    };
+    std::optional<AsLock> as_lock;
 
 private:
     void catch_up();

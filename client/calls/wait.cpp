@@ -60,8 +60,9 @@ void Wait::hear_cause(Time now, const client::Waiting& waiting) {
         word_ends_at_ = never;
     }
     // A holder is no fault. A job is silent until it gives up, because cron mails each line.
-    const bool is_fault = has_obstacle_ && waiting.cause != "held";
-    if (!campaign_->once) to_log_.hear({.text = waiting.text, .cause = is_fault ? waiting.cause : "not_leading"}, true);
+    const bool is_fault = waiting.cause != "held" || waiting.is_in_circle;
+    if (!campaign_->once)
+        to_log_.hear(is_fault ? waiting : client::Waiting{.text = waiting.text, .cause = "not_leading"}, true);
 }
 
 void Wait::hear_hindrance(const client::Waiting& waiting) {

@@ -23,6 +23,7 @@ type cause struct {
 	named      atomic.Value // A namedCause.
 	heardAt    atomic.Int64
 	logged     string
+	isUrgent   bool // The call is or was in a circle.
 }
 
 // A namedCause is the last cause that the daemon has named.
@@ -85,7 +86,8 @@ func (c *cause) hear(heard event, now time.Duration) {
 			c.said.Store(heard.Text)
 		}
 		return
-	case heard.Event == "pending" && (c.isJob || heard.Reason != "not_leading" && heard.Reason != held):
+	case heard.Event == "pending" && (c.isJob || heard.Circle || heard.Reason != "not_leading" && heard.Reason != held):
+		c.isUrgent = c.isUrgent || heard.Circle
 		c.said.Store(heard.Text)
 	case heard.Event == "joined":
 		c.said.Store("")
@@ -94,7 +96,8 @@ func (c *cause) hear(heard event, now time.Duration) {
 		c.said.Store("")
 	}
 	// A job is silent until it gives up, because cron mails each line.
-	if c.text() == c.logged || c.isJob || now < c.waitsSince+quiet || now < c.joinedAt+quietAfterJoin {
+	isQuiet := !c.isUrgent && (now < c.waitsSince+quiet || now < c.joinedAt+quietAfterJoin)
+	if c.text() == c.logged || c.isJob || isQuiet {
 		return
 	}
 	if c.logged = c.text(); c.logged == "" {

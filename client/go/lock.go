@@ -2,35 +2,15 @@ package bellwether
 
 import (
 	"context"
-	"errors"
 	"net/url"
-	"sync/atomic"
 )
 
 const lockWasLost = "the lock was lost while the work ran"
 
-// outermostKey leads from a context to whether its outermost lock is still held. Only that lock counts. Otherwise
-// goroutines that begin each other under locks would hold up a drain for ever.
-type outermostKey struct{}
-
-// isInsideLock reports whether a call with this context is for an inner lock, which the daemon serves even at a drain.
-func isInsideLock(ctx context.Context) bool {
-	isHeld, hasLock := ctx.Value(outermostKey{}).(*atomic.Bool)
-	return hasLock && isHeld.Load()
-}
-
-func asOutermost(work Work) Work {
-	return func(ctx context.Context, lead *Leadership) error {
-		isHeld := new(atomic.Bool)
-		isHeld.Store(true)
-		defer isHeld.Store(false)
-		return work(context.WithValue(ctx, outermostKey{}, isHeld), lead)
-	}
-}
-
 // Lock waits for the lock of this name, and calls work once, in this goroutine. No other call holds the lock meanwhile,
 // on any host. The lock is not re-entrant, and takes no Priority. Timeout limits only the wait, and a free lock gets at
 // least a second. For a lock inside another, pass the context of the outer work, so that a drain lets both end.
+// In a deadlock, one call without a Timeout or a deadline ends with a *TimeoutError whose Reason is "deadlock".
 //
 // If work has not begun, Lock returns the error of ctx, a *TimeoutError or a *RefusedError. Otherwise it returns the
 // error of work, or ErrInterrupted in these cases, in which the work may be complete:
@@ -57,14 +37,13 @@ func (e Election) lock(ctx context.Context, hasTimeout bool, work Work) error {
 	if err != nil {
 		return err
 	}
-	if !isInsideLock(ctx) {
-		work = asOutermost(work)
-	}
 	wait := newLockWait(ctx, e.Timeout, hasTimeout)
+	wait.nest = nestOf(ctx)
+	work = wait.nest.asHolder(e.Name, work)
 	defer wait.close()
 	for wait.Err() == nil {
 		s, grant, err := e.awaitLock(wait, query, metadata)
-		if errors.As(err, new(*RefusedError)) {
+		if isFinal(err) {
 			return err
 		} else if err != nil {
 			return wait.failure(reasonOf(err), err.Error())

@@ -22,6 +22,7 @@ type lockWait struct {
 	caller context.Context
 	cancel context.CancelFunc
 	timer  *time.Timer // Nil without a timeout.
+	nest   nest
 
 	since, timeout  time.Duration
 	obstacle        string // The text of the last one.
@@ -44,6 +45,11 @@ func (w *lockWait) Err() error {
 		return err
 	}
 	return context.DeadlineExceeded
+}
+
+func (w *lockWait) isEndless() bool {
+	_, hasDeadline := w.caller.Deadline()
+	return w.timer == nil && !hasDeadline
 }
 
 func (w *lockWait) close() {

@@ -129,7 +129,7 @@ export function lead(election: string, work: (lead: Leadership) => unknown, opti
 
 /**
  * Waits for the lock, calls `work` once, and gives its value or its error. No other call for this name, on any host or
- * in this process, runs meanwhile. The lock is not re-entrant, so a nested call for the same name waits for itself.
+ * in this process, runs meanwhile. The lock is not re-entrant, and the daemon only names such a deadlock.
  * `work` must settle only when all that it began has stopped.
  *
  * If the work has not begun, the call rejects with the code 'timeout', or with the reason of `options.signal`. If the

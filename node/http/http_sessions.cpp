@@ -144,6 +144,9 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
     auto& wish = std::get<session::Campaign>(read);
     wish.election = election;
     wish.is_inner = request.is_inner_lock;
+    auto lock_call = protocol::parse_lock_call(request.lock_call);
+    if (!lock_call) return error(400, "bad_request", std::string{"Lock-Call"} + protocol::form_of_lock_call);
+    wish.lock_call = *std::move(lock_call);
     if (wish.shards != 0) {
         const std::string objection = protocol::objection_to_shard(election, 0, wish.shards);
         if (!objection.empty()) return error(400, "bad_request", objection);

@@ -21,8 +21,10 @@ constexpr std::size_t memory_on_port = 32'768;
 constexpr std::size_t memory_on_socket = 16'384;
 constexpr std::size_t block = 4096;
 
+std::string or_empty(const char* text) { return text == nullptr ? "" : text; }
+
 std::string in_lower_case(const char* text) {
-    std::string lower = text == nullptr ? "" : text;
+    std::string lower = or_empty(text);
     std::transform(lower.begin(), lower.end(), lower.begin(),
                    [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
     return lower;
@@ -152,6 +154,7 @@ struct HttpServer::Callbacks {
                             .is_of_service = in_lower_case(http_header(connection, "Service")) == "1",
                             .stuck_after = in_lower_case(http_header(connection, "Stuck-After-Ms")),
                             .is_inner_lock = in_lower_case(http_header(connection, "Inner-Lock")) == "1",
+                            .lock_call = or_empty(http_header(connection, "Lock-Call")),
                             .body = exchange.body,
                             .connection = descriptor_of(connection),
                             .connected_at = beginning_of(connection),

@@ -5,6 +5,7 @@
 
 #include <fmt/format.h>
 
+#include "protocol/base/advice.hpp"
 #include "protocol/base/params.hpp"
 
 namespace bellwether::node {
@@ -43,10 +44,39 @@ ControlReply refuse(const ControlRequest& request, std::string reason, std::stri
     return {.id = request.id, .done = false, .reason = std::move(reason), .text = std::move(text)};
 }
 
+// The reply to an order that would wait for the end of its own caller.
+std::optional<ControlReply> reply_to_own_work(const ControlRequest& request,
+                                              const std::vector<protocol::ElectionName>& work_above) {
+    if (request.type == "drain" && !work_above.empty()) {
+        return refuse(
+            request, "own_work",
+            fmt::format("nothing was done, because this drain would wait for the end of \"{}\", under which it "
+                        "runs itself. To patch hosts in turn, take no lock, and run `bellwether status --wait 2m && "
+                        "bellwether drain` on one host after the other: see {}",
+                        work_above.back().str(), protocol::manual::maintenance));
+    }
+    if (!std::ranges::contains(work_above, request.election)) return std::nullopt;
+    const std::string name = request.election.str();
+    if (request.type == "await_stop") {
+        return ControlReply{.id = request.id,
+                            .done = true,
+                            .reason = "own_work",
+                            .text = name + " stops when the command that has given this order ends"};
+    }
+    if (request.type != "transfer" && request.type != "stepdown") return std::nullopt;
+    return refuse(request, "own_work",
+                  fmt::format("nothing was done, because this {} would wait for the end of \"{}\", under which it runs "
+                              "itself. That work ends with its command, and needs no order",
+                              request.type, name));
+}
+
 }  // namespace
 
-CommandDispatcher::Outcome CommandDispatcher::accept(std::uint64_t caller, const ControlRequest& request) {
+CommandDispatcher::Outcome CommandDispatcher::accept(std::uint64_t caller, const ControlRequest& request,
+                                                     const std::vector<protocol::ElectionName>& work_above) {
     if (auto refusal = error_in(request)) return *std::move(refusal);
+    const bool stays_here = request.type == "transfer" && request.target == self_;
+    if (auto reply = reply_to_own_work(request, work_above); reply && !stays_here) return *std::move(reply);
     if (waiting_.size() >= max_waiting) {
         return refuse(request, "limit", fmt::format("{} requests are waiting for an answer already", max_waiting));
     }

@@ -18,15 +18,16 @@ namespace bellwether::node {
 
 class CommandDispatcher {
 public:
-    explicit CommandDispatcher(const protocol::Setup& setup) : members_(setup.members) {}
+    explicit CommandDispatcher(const protocol::Setup& setup) : self_{setup.own().name}, members_(setup.members) {}
 
     // After a reload: other nodes.
     void change(std::vector<protocol::Member> members) { members_ = std::move(members); }
 
     // Returns a command with a new id for the state machine, or the reply that refuses the request. "status" and
-    // "reload" are no commands and are handled elsewhere.
+    // "reload" are no commands and are handled elsewhere. `work_above` cannot end while the caller waits.
     using Outcome = std::variant<protocol::Command, protocol::ControlReply>;
-    [[nodiscard]] Outcome accept(std::uint64_t caller, const protocol::ControlRequest& request);
+    [[nodiscard]] Outcome accept(std::uint64_t caller, const protocol::ControlRequest& request,
+                                 const std::vector<protocol::ElectionName>& work_above = {});
 
     struct Delivery {
         std::uint64_t caller{};
@@ -44,6 +45,7 @@ private:
     [[nodiscard]] std::string names_of_nodes() const;
     [[nodiscard]] std::optional<protocol::ControlReply> error_in(const protocol::ControlRequest& request) const;
 
+    std::string self_;
     std::vector<protocol::Member> members_;
     std::map<std::uint64_t, Waiting> waiting_;
     std::uint64_t last_id_ = 0;

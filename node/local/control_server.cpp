@@ -80,7 +80,9 @@ void ControlServer::serve(const ControlSocket::Asked& asked) {
     if (asked.request.type == "runs") return loop_.post(RunsAsked{asking, asked.request.election});
     if (asked.request.type == "history")
         return loop_.post(HistoryAsked{asking, asked.request.election, asked.request.term});
-    const auto outcome = dispatcher_.accept(asked.caller, asked.request);
+    const auto work_above =
+        asked.request.is_endless ? sessions_.work_above(asked.pid) : std::vector<protocol::ElectionName>{};
+    const auto outcome = dispatcher_.accept(asked.caller, asked.request, work_above);
     if (const auto* refusal = std::get_if<ControlReply>(&outcome)) {
         socket_.reply(asked.caller, protocol::encode_reply(*refusal));
     } else {

@@ -146,7 +146,7 @@ void ControlSocket::take_request(std::uint64_t caller, const zmq::message_t& pay
             return refuse(caller, request.id, "forbidden", objection->text);
         }
     }
-    heard_.emplace_back(Asked{caller, std::move(request)});
+    heard_.emplace_back(Asked{caller, std::move(request), sender_of(payload).pid});
 }
 
 std::optional<Forbidden> ControlSocket::objection_to(const zmq::message_t& payload) {

@@ -48,6 +48,7 @@ public:
     struct Asked {
         std::uint64_t caller{};
         protocol::ControlRequest request;
+        std::uint32_t pid{};
     };
     // A message of a session, or what is wrong with it, or that the process may not have a session.
     using Words = SessionRegistry::Said;

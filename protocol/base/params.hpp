@@ -89,6 +89,7 @@ inline constexpr std::size_t most_workers = 4096;  // The highest limit that a f
 inline constexpr std::size_t max_worker_name = 63;
 inline constexpr std::size_t max_work_ends = 16;  // In one heartbeat of a worker.
 inline constexpr std::size_t max_past_outages = 100;  // In one heartbeat.
+inline constexpr std::size_t max_lock_waits = 64;  // Likewise.
 inline constexpr std::size_t max_metadata = 1024;  // Bytes of msgpack.
 inline constexpr Duration max_lease = 60s;
 inline constexpr Duration max_hold = 24h;  // The longest `--for` of a step-down or transfer.

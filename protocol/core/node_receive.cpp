@@ -1,6 +1,7 @@
 // What comes in from peers. Outside is refused, and counted; nothing of it is asserted.
 #include <algorithm>
 
+#include "protocol/core/lock_waits.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/wire/codec.hpp"
 #include "protocol/workers/own_work.hpp"
@@ -96,6 +97,7 @@ void Node::hear(const Heartbeat& heartbeat, bool repeats_list) {
         create_elections(whole);
         tell_elections(whole);
         own_work_->hear_of(host_.now, heartbeat.outages, /*passes_them_on=*/false);
+        lock_waits_->hear(host_.now, heartbeat);
         if (!host_.is_worker()) keep_pace(heartbeat);
         measure_lease();
     }

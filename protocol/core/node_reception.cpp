@@ -4,6 +4,7 @@
 #include <iterator>
 #include <utility>
 
+#include "protocol/core/lock_waits.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/peers/voter_steps.hpp"
 #include "protocol/step/ending.hpp"
@@ -110,6 +111,7 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
     tell_elections_of(life, {news.begin(), news.end()}, false);
     tell_elections_of(life, repeated, true);
     own_work_->hear_of(host_.now, heartbeat.outages, /*passes_them_on=*/true);
+    lock_waits_->hear(host_.now, heartbeat);
 }
 
 // A repetition is small, so it must not cost much: it wakes only the elections in which it can change something.
@@ -220,6 +222,7 @@ void Node::check_clock_for_workers(Time now) {
 void Node::answer_workers() {
     for (const Reception::Owed& owed : reception_->take_owed()) {
         WorkerAnswer answer{.heartbeat = heartbeat_without_list(), .admission = owed.admission};
+        answer.heartbeat.lock_waits = lock_waits_->told_to_workers(host_.now);
         const std::vector<ElectionView>& list = agenda_.shown();
         reception_->list_age.note(list, agenda_.edition(), answer.heartbeat.sent);
         if (const Life* life = reception_->find(owed.life)) {

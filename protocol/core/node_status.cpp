@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "protocol/base/shards.hpp"
-#include "protocol/core/inner_waits.hpp"
+#include "protocol/core/lock_waits.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/peers/hearsay.hpp"
 #include "protocol/peers/stopping.hpp"
@@ -181,7 +181,7 @@ SelfReport Node::report() const {
         if (election->has_silent_holder()) add("holder_silent", election->holder_text());
         if (election->keeps_service_from_its_name()) add("shard_name_taken", election->name().str());
     }
-    if (const std::string wait = inner_waits_->words(host_, elections_); !wait.empty()) add("inner_lock_waits", wait);
+    if (const std::string& wait = lock_waits_->paused_wait(); !wait.empty()) add("inner_lock_waits", wait);
     if (const std::string work = own_work_->resting_work(host_.now, host_.is_worker()); !work.empty())
         add("job_failed", work);
     return all;
@@ -219,6 +219,7 @@ Status Node::status(Time now, const std::optional<ElectionName>& only) const {
     status.has_joined_last = host_.has_joined_last;
     status.established = host_.setup.established;
     status.report = report();
+    status.lock_circles = lock_waits_->circles();
     status.tables_without_room = tables_without_room();
     status.lease_use = gauge_.worst(now);
     status.change = what_changes_voters();

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "protocol/base/shards.hpp"
+#include "protocol/core/lock_waits.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/own_work.hpp"
@@ -152,6 +153,7 @@ void Node::send_worker_heartbeats() {
                         .links = uplink_->links};
     own.heartbeat.voters.clear();
     own.heartbeat.wanted.clear();
+    own.heartbeat.lock_waits = lock_waits_->told(host_.now);
     own.heartbeat.quarantine = host_.now < uplink_->began_at + youth_of_worker(host_.params());
     if (std::exchange(uplink_->is_young, own.heartbeat.quarantine) != own.heartbeat.quarantine) {
         uplink_->list_age.renew();

@@ -15,6 +15,7 @@
 #include "protocol/election/holding.hpp"
 #include "protocol/election/worker_advice.hpp"
 #include "protocol/host/identity.hpp"
+#include "protocol/workers/reception.hpp"
 
 namespace bellwether::protocol {
 
@@ -79,6 +80,7 @@ const std::vector<std::uint8_t>* Election::own_metadata(std::uint32_t version) c
 // Tells local processes which node leads: at each change, and again after `announcement_interval()`.
 void Election::announce() {
     const KnownLeader known = known_leader();
+    if (takes_sessions() && service_.shards() == 0) note_use_as_lock(known);
     const bool is_work_paused = is_paused();
     leader_view_.pauses().see(host_, others_, known, is_work_paused);
     const auto is_wanted = [&] {
@@ -229,7 +231,8 @@ Remarks Election::remarks() const {
                 .workers = relayed_,
                 .paused = host_.pause_of(name_),
                 .keeps_failing = first != nullptr && sessions_.repeated_failure() != Token{},
-                .holds_lock = sessions_.were_last_for_lock() && (is_leading() || !sessions_.empty())};
+                .holds_lock = sessions_.were_last_for_lock() && (is_leading() || !sessions_.empty()),
+                .has_next_call = sessions_.holds_lock() && sessions_.first_waiting() != nullptr};
     // A voter that supports a worker repeats whether that worker holds a lock, because the other nodes may hear the
     // worker later or never.
     if (const ElectionView* of_worker = is_bound_to(worker_id) && own.shards == 0 ? view_of_other_leader() : nullptr)
@@ -272,6 +275,46 @@ void Election::add_remarks(ElectionStatus& status, Time now) const {
     }
 }
 
+bool Election::is_held_as_lock(const KnownLeader& leader) const {
+    if (is_leading()) return sessions_.were_last_for_lock();
+    const auto says_lock = [](const ElectionView* view) { return view != nullptr && view->remarks.holds_lock; };
+    const OtherNode* teller = others_.find(leader.told_by);
+    return says_lock(view_of_other_leader()) || (teller != nullptr && says_lock(&teller->view));
+}
+
+// A holder may let go before this node has heard of its win.
+void Election::note_use_as_lock(const KnownLeader& leader) {
+    const auto wants_lock = [](const auto& other) { return other.second.view.remarks.holds_lock; };
+    was_lock_ = leader.node != nobody
+                    ? is_held_as_lock(leader)
+                    : was_lock_ || shown_.remarks.holds_lock || std::ranges::any_of(others_.all(), wants_lock);
+}
+
+// A voter that supports a worker repeats `holds_lock` for it, so there only its candidacy shows a call of its own.
+std::vector<std::string> Election::hosts_waiting_for_lock(const KnownLeader& leader, Time now) const {
+    const auto waits = [](const ElectionView& view) {
+        if (view.stands == Stands::leading) return view.remarks.has_next_call;
+        if (view.supports.node == worker_id)
+            return view.eligible != Eligible::no || view.remarks.hindered != Hindered::no;
+        return view.remarks.holds_lock;
+    };
+    std::vector<std::string> hosts;
+    if (sessions_.first_waiting() != nullptr) hosts.push_back(host_.setup.own().name);
+    for (const auto& [id, node] : others_.all()) {
+        if (host_.liveness.hears({id, node.incarnation}, now) && waits(node.view)) hosts.push_back(host_.name_of(id));
+    }
+    if (host_.serves_workers()) {
+        for (const Applicant& worker : host_.reception->queue(name_)) {
+            const Life& life = *host_.reception->find(worker.life);
+            const ElectionView* view = find_view(life.peer.last, name_);
+            const bool holds = worker.life == leader.life && view != nullptr && !view->remarks.has_next_call;
+            if (worker.is_heard && !holds) hosts.push_back(life.name);
+        }
+    }
+    std::ranges::sort(hosts);
+    return hosts;
+}
+
 ElectionStatus Election::status(Time now) const {
     const KnownLeader known = known_leader();
     ElectionStatus status{.name = name_,
@@ -306,16 +349,15 @@ ElectionStatus Election::status(Time now) const {
         status.unheard_leader = unheard.node;
         status.supporters = std::move(unheard.supporters);
     }
-    const auto says_lock = [](const ElectionView* view) { return view != nullptr && view->remarks.holds_lock; };
-    const OtherNode* teller = others_.find(known.told_by);
-    status.is_lock = is_leading()
-                         ? sessions_.were_last_for_lock()
-                         : says_lock(view_of_other_leader()) || (teller != nullptr && says_lock(&teller->view));
+    status.is_lock = is_held_as_lock(known);
+    status.was_lock = was_lock_;
+    if (status.is_lock || was_lock_) status.waiting = hosts_waiting_for_lock(known, now);
     status.without_leader_for = leader_view_.without_leader_for(now);
     status.lock_awaits_undrain = lock_awaits_undrain();
     status.sessions = sessions_.size();
     if (const Holder* holder = sessions_.holder()) {
         status.session = holder->session.id;
+        status.holder_pid = holder->session.pid;
         status.revoking = holder->stop_by != never || holder->end != SessionEnd::none;
         if (holder->end != SessionEnd::none) status.lost_session_left = left(holder->valid_until);
     }

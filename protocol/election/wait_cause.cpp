@@ -38,6 +38,7 @@ session::Pending pending_for(const ElectionName& election, const Host& host, con
         case WaitCause::check_fails: return {"check_fails", "the check " + words(session.condition)};
         case WaitCause::other_count: return {"other_count", work + " is led with another count of shards"};
         case WaitCause::held: return {"held", "another call holds the lock \"" + work + '"'};
+        case WaitCause::circle: return {.reason = "held", .text = session.circle, .is_in_circle = true};
         case WaitCause::none: break;
     }
     return {"not_leading", "nothing keeps this host from leading " + work + " any more"};
@@ -64,6 +65,7 @@ std::vector<SessionId> tell_wait_causes(const Context& context, Sessions& sessio
             has_rival = host.shard_counts.rival_of(context.election, session.shards, host.now).has_value();
         }
         if (has_rival) return WaitCause::other_count;
+        if (!session.circle.empty()) return WaitCause::circle;
         return session.is_lock && session.is_of_package && &session != next ? WaitCause::held : WaitCause::none;
     };
     std::vector<SessionId> told;

@@ -184,6 +184,7 @@ Findings findings(const Status& status, const std::vector<const Status*>& others
     look_at_self(found, status);
     look_at_own_host(found, status);
     look_at_other_hosts(found, status);
+    look_at_circles(found, status);
     look_at_workers(found, status);
     look_at_obstacles_of_workers(found, status);
     look_at_job_checks(found, status);

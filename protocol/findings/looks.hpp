@@ -41,6 +41,9 @@ void look_at_schedules(Findings& found, const Status& status);
 // look_at_pauses.cpp: work that an operator keeps from running.
 void look_at_pauses(Findings& found, const Status& status);
 
+// look_at_locks.cpp: holders that wait for each other.
+void look_at_circles(Findings& found, const Status& status);
+
 // look_at_safety.cpp: slips of a deployment after which there may be two leaders.
 void look_at_safety(Findings& found, const Status& status);
 

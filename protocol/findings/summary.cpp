@@ -200,6 +200,7 @@ Summary summary_of(const Status& best, const std::vector<const Status*>& others,
     std::vector<ElectionName> idle;
     for (const ElectionStatus& election : best.elections) {
         if (!is_unwanted(best, election) || best.is_scheduled(election) || election.is_paused) continue;
+        if (election.was_lock && election.service == Service::no) continue;  // It is free.
         // Neither the name of a set nor what is left of an earlier count wants a candidate.
         const ShardSet* set = best.set_of(election.name);
         if (is_meant_by(best, set == nullptr ? election.name : set->name, election)) idle.push_back(election.name);

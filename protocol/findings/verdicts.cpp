@@ -67,6 +67,10 @@ void write_elections(MapWriter& map, const Status& status) {
         entry.field("brief", election->is_lock || election->may_await_grant() || status.is_scheduled(*election));
         entry.field("called", is_called(status, *election));
         entry.field("missed", is_missed(status, *election));
+        if (!election->is_lock) return;
+        entry.field("taken", how_it_was_taken(*election));
+        entry.list("waiting", hosts_waiting_for(status, *election));
+        entry.field("awaited", is_long_awaited(status, *election));
     });
 }
 

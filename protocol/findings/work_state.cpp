@@ -1,6 +1,7 @@
 #include "protocol/findings/work_state.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 
 #include "protocol/base/wording.hpp"
@@ -16,11 +17,35 @@ constexpr std::size_t most_workers_by_name = 4;
 
 // A lock without a candidate is free, but a service without one is missed.
 std::string without_candidate(const Status& status, const ElectionStatus& election) {
-    if (!runs_nowhere(status, election)) return "no candidate";
+    if (!runs_nowhere(status, election)) {
+        if (!election.was_lock) return "no candidate";
+        return status.quorum_linked ? "free" : "not known without a majority";
+    }
     return election.service == Service::stopped ? "service stopped" : "service gone";
 }
 
 }  // namespace
+
+std::string how_it_was_taken(const ElectionStatus& lock) {
+    std::string words = "taken";
+    if (lock.unchanged_for) {
+        const auto age = std::chrono::floor<std::chrono::seconds>(*lock.unchanged_for);
+        words += age == 0s ? " just now" : (lock.may_be_older ? " at least " : " ") + text(age) + " ago";
+    }
+    return lock.holder_pid == 0 ? words : words + " by " + process_text(lock.holder_pid);
+}
+
+bool is_long_awaited(const Status& status, const ElectionStatus& election) {
+    return election.is_lock && election.unchanged_for > 30s && !hosts_waiting_for(status, election).empty();
+}
+
+std::vector<std::string> hosts_waiting_for(const Status& status, const ElectionStatus& lock) {
+    std::vector<std::string> hosts = lock.waiting;
+    // Only a voter that serves the workers knows which ones wait. A worker also hears of its own call in this way.
+    const bool is_own_call = status.is_worker && std::ranges::contains(hosts, status.name);
+    if (lock.ready_workers > 0 && status.workers.limit == 0 && !is_own_call) hosts.emplace_back("a worker");
+    return hosts;
+}
 
 bool is_unwanted(const Status& status, const ElectionStatus& election) {
     return status.is_idle(election) && !election.is_retried;
@@ -50,6 +75,12 @@ std::string how_it_is_led(const Status& status, const ElectionStatus& election) 
     if (election.leader == nobody && !status.has_applicant(election))
         return election.lock_awaits_undrain ? "waits for undrain" : without_candidate(status, election);
     if (const auto heir = status.name_of(election.heir); !heir.empty()) return "hands over to " + heir;
+    if (election.is_lock) {
+        const std::vector<std::string> hosts = hosts_waiting_for(status, election);
+        return how_it_was_taken(election) + (hosts.empty() ? ""
+                                                           : "; " + joined_up_to(most_workers_by_name, hosts) +
+                                                                 (hosts.size() == 1 ? " waits" : " wait"));
+    }
     const auto hold = election.hold_left;
     return text(election.reason) + (hold > Duration{} ? ", held for " + text(hold) : "");
 }

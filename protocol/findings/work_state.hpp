@@ -20,7 +20,14 @@ namespace bellwether::protocol {
 // The name of the leader, "none" if it lacks one, "-" if it needs none, or "?" after a freeze.
 [[nodiscard]] Remark leader_of(const Status& status, const ElectionStatus& election);
 
-// "elected", "hands over to bravo", "paused", "no candidate", "service stopped"
+// "taken 12 s ago by the process 70"
+[[nodiscard]] std::string how_it_was_taken(const ElectionStatus& lock);
+// It is a lock whose holder may hang, so people want to see it even among many.
+[[nodiscard]] bool is_long_awaited(const Status& status, const ElectionStatus& election);
+// With "a worker" for those that this node cannot name.
+[[nodiscard]] std::vector<std::string> hosts_waiting_for(const Status& status, const ElectionStatus& lock);
+
+// "taken 12 s ago; b and c wait", "free", "elected", "hands over to bravo", "paused", "no candidate"
 [[nodiscard]] std::string how_it_is_led(const Status& status, const ElectionStatus& election);
 
 // "backups and 4 shards of orders"

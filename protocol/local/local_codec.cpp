@@ -68,6 +68,7 @@ std::string read_fields(const ReceivedMap& map, ControlRequest& request) {
     }
     if (map.has("for_ms")) request.hold = std::chrono::milliseconds{for_ms};
     if (!map.read("keep", request.keep)) return "keep must be true or false";
+    if (!map.read("endless", request.is_endless)) return "endless must be true or false";
     if (request.type == "status" && !map.read("brief", request.is_brief)) return "brief must be true or false";
     if (request.type == "history" && map.has("term") &&
         !map.read("term", request.term.emplace().value, max_term.value)) {
@@ -109,6 +110,7 @@ Frame encode_request(const ControlRequest& request) {
     if (!request.reason.empty()) map.field("reason", request.reason);
     if (request.is_set) map.field("set", true);
     if (request.is_shard) map.field("shard", true);
+    if (request.is_endless) map.field("endless", true);
     if (request.is_brief) map.field("brief", true);
     if (ms_of(request.waited) != 0) map.field("waited_ms", ms_of(request.waited));
     return frame;

@@ -145,6 +145,7 @@ void write(MapWriter& map, const Campaign& campaign) {
     if (campaign.reports_start) map.field("reports_start", true);
     if (campaign.is_lock) map.field("lock", true);
     if (campaign.is_inner) map.field("inner", true);
+    if (campaign.lock_call != LockCall{}) map.field("lock_call", text(campaign.lock_call));
     if (campaign.kills) map.field("kills", true);
     if (campaign.is_package) map.field("package", true);
     write_span(map, "grace_ms", campaign.grace);
@@ -182,6 +183,10 @@ std::string read(const ReceivedMap& map, Campaign& campaign) {
     if (!map.read("package", campaign.is_package)) return "package must be true or false";
     if (!map.read("lock", campaign.is_lock)) return "lock must be true or false";
     if (!map.read("inner", campaign.is_inner)) return "inner must be true or false";
+    std::string words;
+    auto lock_call = map.read("lock_call", words) ? parse_lock_call(words) : std::nullopt;
+    if (!lock_call) return std::string{"lock_call"} + form_of_lock_call;
+    campaign.lock_call = *std::move(lock_call);
     if (campaign.is_lock && (campaign.is_service || map.has("shards") || is_call(map))) {
         return "a lock is no service, shard or scheduled job";
     }
@@ -369,9 +374,11 @@ constexpr std::string_view word_of(const Pending& /*message*/) { return "pending
 void write(MapWriter& map, const Pending& pending) {
     map.field("reason", pending.reason);
     map.field("text", pending.text);
+    if (pending.is_in_circle) map.field("circle", true);
 }
 bool read_all(const ReceivedMap& map, Pending& pending) {
-    return map.read("reason", pending.reason) && map.read("text", pending.text);
+    return map.read("reason", pending.reason) && map.read("text", pending.text) &&
+           map.read("circle", pending.is_in_circle);
 }
 
 constexpr std::string_view word_of(const Announcement& /*message*/) { return "announcement"; }

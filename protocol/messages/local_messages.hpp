@@ -53,6 +53,7 @@ struct ControlRequest {
     bool is_shard{};  // resume: it is refused if only its set is paused.
     bool is_brief{};  // status: only the node, its peers, this election and `default`.
     Duration waited{};  // await_stop: since the pause was asked for. `waited_ms` on the wire.
+    bool is_endless{};  // Its sender waits for the end of a lock or a job without a time limit.
     friend bool operator==(const ControlRequest&, const ControlRequest&) = default;
 };
 

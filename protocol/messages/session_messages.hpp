@@ -13,6 +13,7 @@
 #include "protocol/base/time.hpp"
 #include "protocol/base/types.hpp"
 #include "protocol/messages/local_messages.hpp"
+#include "protocol/messages/lock_call.hpp"
 
 namespace bellwether::protocol::session {
 
@@ -75,6 +76,7 @@ struct Campaign {
     // Its work is a function of its own process, and it tells at once how each run has ended. The daemon then treats it
     // as it treats a session over HTTP.
     bool is_package{};
+    LockCall lock_call{};  // With `is_lock`.
     friend bool operator==(const Campaign&, const Campaign&) = default;
 };
 
@@ -204,6 +206,7 @@ struct Refused {
 struct Pending {
     std::string reason{};
     std::string text{};
+    bool is_in_circle{};  // With `held`: the call may be in a deadlock, and should log the text at once.
     friend bool operator==(const Pending&, const Pending&) = default;
 };
 

@@ -82,7 +82,9 @@ void Seat::wait_only_if_last(bool was_told) {
 
 Outcome Seat::outcome_of(const client::Refused& refused) const {
     if (refused.reason == "done") return {.kind = Outcome::Kind::skipped, .text = plan_.is_quiet ? "" : refused.text};
-    if (is_call_ && protocol::session::refusal_kind(refused.reason) == protocol::session::RefusalKind::job_undone) {
+    const bool is_undone =
+        protocol::session::refusal_kind(refused.reason) == protocol::session::RefusalKind::job_undone;
+    if ((is_call_ && is_undone) || refused.reason == "deadlock") {
         return {.kind = Outcome::Kind::not_led, .text = "the command was not started: " + refused.text};
     }
     return {.kind = Outcome::Kind::refused,

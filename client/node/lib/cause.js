@@ -51,13 +51,14 @@ class Cause {
     return causeError(now - this.heardAt >= 1e6 * SILENCE ? NO_DAEMON : word || this.word(now), this.text);
   }
 
-  hear({ event, reason, text }, now) {
+  hear({ event, reason, text, circle }, now) {
     this.heardAt = now;
     if (['pending', 'granted', 'lost'].includes(event)) this.name({ event, reason }, now);
     if (event === 'lost' && this.word(now)) this.text = text; // A call may give up in the moment of this refusal.
-    if (event === 'pending') this.text = this.isJob || !['not_leading', 'held'].includes(reason) ? text : '';
+    if (event === 'pending') this.text = this.isJob || circle || !['not_leading', 'held'].includes(reason) ? text : '';
     if (event === 'joined' || event === 'granted') this.text = '';
     if (event === 'joined') this.quietUntil = Math.max(this.quietUntil, now + QUIET_AFTER_JOIN_NS);
+    if (circle) this.quietUntil = now;
     // A job is silent until it gives up, because cron mails each line.
     if (event === 'lost' || this.text === this.logged || this.isJob || now < this.quietUntil) return;
     this.logged = this.text;

@@ -4,7 +4,7 @@
 const { BellwetherError } = require('./error');
 const { warn } = require('./http');
 const { campaign, release } = require('./lead');
-const { lockAround, runAsOutermost } = require('./nesting');
+const { Nest } = require('./nesting');
 const { check, promisesOf } = require('./options');
 const { hasOwnError } = require('./outcome');
 const { LockWait } = require('./wait');
@@ -15,14 +15,14 @@ async function lock(name, work, options = {}) {
   }
   check('lock', name, options);
   const wishes = { lock: 1, ...promisesOf(options) };
-  const around = lockAround();
-  const marks = () => (around?.isHeld ? { 'Inner-Lock': 1 } : {});
+  const nest = new Nest();
   const wait = new LockWait(options.timeout);
+  const marks = () => nest.marks(wait.timeout === Infinity);
   const session = await campaign(name, { ...options, priority: undefined }, wishes, { wait, marks });
   if (!session) throw options.signal.reason;
   let value;
   const result = await session.hold(async (leadership) => {
-    value = await (around ? work(leadership) : runAsOutermost(work, leadership));
+    value = await nest.runAsHolder(name, work, leadership);
   }, options, (text) => warn(name, options, text));
   const isReleased = await release(session, result, options);
   const { ended, error } = result;

@@ -48,7 +48,10 @@ class Cause:
     def hear(self, heard: Mapping[str, Any]) -> None:
         self._heard_at = _platform.now()
         if heard["event"] == "pending":
-            self.text = heard["text"] if self._is_job or heard["reason"] not in ("not_leading", "held") else ""
+            is_fault = heard["reason"] not in ("not_leading", "held") or "circle" in heard
+            self.text = heard["text"] if self._is_job or is_fault else ""
+            if "circle" in heard:
+                self._quiet_until = self._heard_at
             self._name("" if heard["reason"] == "not_leading" else heard["reason"])
         elif heard["event"] == "granted":
             self.text = ""

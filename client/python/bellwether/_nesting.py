@@ -1,11 +1,21 @@
-"""Knows whether a call for a lock comes from inside another lock. The daemon serves such a call even at a drain."""
+"""Knows inside which locks a call is made. The daemon serves an inner lock even at a drain, and finds a deadlock."""
 
 from __future__ import annotations
 
 import asyncio
 import contextvars
+import inspect
+import itertools
 import os
+import sys
 import threading
+import traceback
+from types import FrameType
+
+MOST_OUTER_LOCKS = 32  # The daemon takes no more names.
+ENTER = {"__enter__", "__aenter__"}
+ASYNC = inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
+GENERATOR = inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR
 
 
 class Nest:
@@ -15,7 +25,13 @@ class Nest:
     begin each other under locks would hold up a drain for ever.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, name: str, is_async: bool) -> None:
+        self._name = name
+        self._token = 0
+        self._thread = threading.current_thread()
+        self._block: FrameType | None = None  # The frame of the `with`, while the lock is held.
+        self._blocked = self._locks_blocked_by_call(is_async)
+        self._inherited = [each for each in _chain.get() if each._is_held()]
         self._caller = _caller()
         self._holding_pid = 0  # A child made by fork() would never see the end of the lock.
         self._outermost: Nest | None = None  # Of the whole context.
@@ -28,18 +44,60 @@ class Nest:
     def is_inner(self) -> bool:
         return any(outer and outer._is_held() for outer in (self._outermost, self._own))
 
-    def enter(self) -> None:
-        self._holding_pid = os.getpid()
+    def locks_around(self) -> list[str]:
+        """The words of the header Lock-Call."""
+        named = [("inside", each) for each in self._inherited if each not in self._blocked]
+        named += [("blocks", each) for each in self._blocked]
+        return [f"{kind}={each._name}:{each._token}" for kind, each in named if each._is_held()][-MOST_OUTER_LOCKS:]
+
+    def enter(self, token: int, frame: FrameType) -> None:
+        """`frame` has called __enter__ or __aenter__."""
+        self._holding_pid, self._token, self._block = os.getpid(), token, _frame_of_block(frame)
+        _held[self] = None
+        _chain.set((*self._inherited, self))
+        self._inherited, self._blocked = [], []
         if not (self._own and self._own._is_held()):
             self._own = None  # A context must not keep a chain of past locks alive.
             _around.set(self)
 
     def leave(self) -> None:
         """Any thread may call it, so it does not touch the context."""
-        self._holding_pid, self._caller = 0, None
+        self._holding_pid, self._caller, self._block = 0, None, None
+        _held.pop(self, None)
 
     def _is_held(self) -> bool:
         return self._holding_pid == os.getpid()
+
+    def _locks_blocked_by_call(self, is_async: bool) -> list[Nest]:
+        """Their holders certainly stand still while the present call waits.
+
+        The same thread or task is not enough, because it may have passed its lock on, as with an ExitStack. So the
+        `with` must be on the stack. An `async with` blocks only its task, and a plain one all coroutines of its thread.
+        """
+        held = [(each, each._block) for each in _held.copy() if each._thread is self._thread]
+        if not held:
+            return []
+        frames = (frame for frame, _ in traceback.walk_stack(sys._getframe()))
+        if is_async:
+            frames = itertools.takewhile(_is_async, itertools.dropwhile(lambda frame: not _is_async(frame), frames))
+        stack = set(frames)
+        return [each for each, block in held if block and (block in stack or _is_coroutine(block) and not is_async)]
+
+
+def _is_async(frame: FrameType) -> bool:
+    return bool(frame.f_code.co_flags & ASYNC)
+
+
+def _is_coroutine(frame: FrameType) -> bool:
+    return bool(frame.f_code.co_flags & inspect.CO_COROUTINE)
+
+
+def _frame_of_block(frame: FrameType) -> FrameType | None:
+    """Looks through the program's own context managers. None if the lock was entered by hand, and not by `with`."""
+    while (by := frame.f_back) and (frame.f_code.co_name in ENTER
+                                    or frame.f_code.co_flags & GENERATOR and by.f_code.co_name in ENTER):
+        frame = by
+    return frame if ENTER.isdisjoint(frame.f_code.co_names) else None
 
 
 def _caller() -> object:
@@ -49,4 +107,6 @@ def _caller() -> object:
         return threading.current_thread()
 
 
+_held: dict[Nest, None] = {}  # In the order of their grants.
+_chain: contextvars.ContextVar[tuple[Nest, ...]] = contextvars.ContextVar("bellwether.locks", default=())
 _around: contextvars.ContextVar[Nest | None] = contextvars.ContextVar("bellwether.lock", default=None)

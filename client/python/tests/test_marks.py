@@ -120,7 +120,7 @@ class InnerLockTest(_Case):
 
     def test_a_forked_child_is_not_inside_the_lock_of_its_parent(self):
         with self.lock("outer"), mock.patch.object(os, "getpid", return_value=os.getpid() + 1):
-            self.assertFalse(_nesting.Nest().is_inner())
+            self.assertFalse(_nesting.Nest("inner", is_async=False).is_inner())
 
 
 class ServiceTest(_Case):

@@ -1,11 +1,17 @@
 // The program for Java. __init__.py describes it.
+import bellwether.BellwetherException;
 import bellwether.Election;
 import bellwether.Work;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 
 public class Nester {
     public static void main(String[] args) {
+        if (System.getenv("SHAPE").equals("pair")) {
+            lock(System.getenv("OUTER"), outer -> takePair());
+            return;
+        }
         if (System.getenv("SHAPE").equals("chain")) {
             visit(0);
             return;
@@ -32,6 +38,23 @@ public class Nester {
                 } while (!Files.exists(Path.of("go")));
                 lock("ledger", inner -> System.out.println("books"));
             });
+        }
+    }
+
+    private static void takePair() throws InterruptedException {
+        System.out.println("holds");
+        do {
+            Thread.sleep(100);
+        } while (!Files.exists(Path.of("go")));
+        Election inner = Election.named(System.getenv("ELECTION") + "_" + System.getenv("INNER"));
+        String seconds = System.getenv("TIMEOUT");
+        try {
+            (seconds == null ? inner : inner.timeout(Duration.ofSeconds(Long.parseLong(seconds)))).lock(held -> {
+                System.out.println("books");
+                return null;
+            });
+        } catch (BellwetherException e) {
+            if (e.code().equals("timeout")) System.out.println(e.reason() + ": " + e.getMessage());
         }
     }
 

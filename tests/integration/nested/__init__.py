@@ -3,4 +3,6 @@
     threads   four threads or tasks each take a lock of their own, again and again. There each says "holds", waits
               until the file `go` exists, and says "books" under a further lock that all share
     chain     a task holds a lock, says "visits", begins the next such task, and does not wait for it
+    pair      for ../deadlocks_test.py: under the lock $OUTER, it says "holds", waits for `go`, and says "books" under
+              $INNER, for which it waits $TIMEOUT seconds, if that is set. Of a timeout it prints the reason and the text
 """

@@ -43,9 +43,21 @@ void visit(int page, const std::optional<Leadership>& inside) {
     bellwether::lock(prefix + "page" + std::to_string(page % 8), work, {.inside = inside}).value();
 }
 
+void take_pair(const Leadership& /*held*/) {
+    say("holds");
+    while (!std::filesystem::exists("go")) std::this_thread::sleep_for(100ms);
+    bellwether::Options options;
+    if (const char* seconds = std::getenv("TIMEOUT")) options.timeout = std::atoi(seconds) * 1s;
+    const auto booked = bellwether::lock(prefix + std::getenv("INNER"), [](auto& /*held*/) { say("books"); }, options);
+    if (!booked && booked.error().kind == bellwether::Error::Kind::timeout)
+        say((booked.error().reason + ": " + booked.error().text).c_str());
+}
+
 }  // namespace
 
 int main() {
+    if (std::getenv("SHAPE") == std::string{"pair"})
+        return bellwether::lock(prefix + std::getenv("OUTER"), take_pair) ? 0 : 1;
     if (std::getenv("SHAPE") == std::string{"chain"}) {
         visit(0, std::nullopt);
     } else {

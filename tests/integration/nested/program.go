@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log"
 	"os"
@@ -49,7 +50,28 @@ func visit(ctx context.Context, page int) {
 	})
 }
 
+// The inner call does not get the context of the outer one, as is easily forgotten.
+func takePair(context.Context) {
+	fmt.Println("holds")
+	for err := os.ErrNotExist; err != nil; _, err = os.Stat("go") {
+		time.Sleep(100 * time.Millisecond)
+	}
+	inner := bellwether.Election{Name: os.Getenv("ELECTION") + "_" + os.Getenv("INNER")}
+	inner.Timeout, _ = time.ParseDuration(os.Getenv("TIMEOUT") + "s")
+	err := inner.Lock(context.Background(), func(context.Context, *bellwether.Leadership) error {
+		_, err := fmt.Println("books")
+		return err
+	})
+	if timeout := new(bellwether.TimeoutError); errors.As(err, &timeout) {
+		fmt.Println(timeout.Reason+":", timeout)
+	}
+}
+
 func main() {
+	if os.Getenv("SHAPE") == "pair" {
+		lock(context.Background(), os.Getenv("OUTER"), takePair)
+		return
+	}
 	if os.Getenv("SHAPE") == "chain" {
 		visit(context.Background(), 0)
 	} else {

@@ -5,7 +5,7 @@ const fs = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { lock } = require('bellwether-client');
 
-const { ELECTION, SHAPE } = process.env;
+const { ELECTION, SHAPE, OUTER, INNER, TIMEOUT } = process.env;
 
 async function serve(number) {
   for (;;) {
@@ -24,5 +24,12 @@ const visit = (page) => lock(`${ELECTION}_page${page % 8}`, async () => {
   await sleep(400);
 });
 
-if (SHAPE === 'chain') visit(0);
+async function takePair() {
+  console.log('holds');
+  do await sleep(100); while (!fs.existsSync('go'));
+  await lock(`${ELECTION}_${INNER}`, () => console.log('books'), { timeout: TIMEOUT && 1000 * TIMEOUT });
+}
+
+if (SHAPE === 'pair') lock(`${ELECTION}_${OUTER}`, takePair);
+else if (SHAPE === 'chain') visit(0);
 else [0, 1, 2, 3].forEach(serve);

@@ -35,7 +35,26 @@ def visit(page):
         time.sleep(0.4)
 
 
+def pair_lock(kind):
+    timeout = os.environ.get("TIMEOUT")
+    return bellwether.lock(f"{ELECTION}_{os.environ[kind]}", timeout=timeout and float(timeout))
+
+
+def take_pair():
+    with pair_lock("OUTER"):
+        say("holds")
+        while time.sleep(0.1) or not os.path.exists("go"):
+            pass
+        try:
+            with pair_lock("INNER"):
+                say("books")
+        except bellwether.Timeout as timeout:
+            say(f"{timeout.reason}: {timeout}")
+
+
 def main():
+    if SHAPE == "pair":
+        return take_pair()
     if SHAPE == "chain":
         visit(0)
     else:
@@ -66,7 +85,21 @@ async def visit_async(page):
         await asyncio.sleep(0.4)
 
 
+async def take_pair_async():
+    async with pair_lock("OUTER"):
+        say("holds")
+        while await asyncio.sleep(0.1) or not os.path.exists("go"):
+            pass
+        try:
+            async with pair_lock("INNER"):
+                say("books")
+        except bellwether.Timeout as timeout:
+            say(f"{timeout.reason}: {timeout}")
+
+
 async def main_async():
+    if SHAPE == "pair":
+        return await take_pair_async()
     await (visit_async(0) if SHAPE == "chain" else asyncio.gather(*map(serve_async, range(4))))
     await asyncio.Event().wait()
 

@@ -207,7 +207,7 @@ class SilentHolders(harness.TestCase):
 
 class InnerLocks(harness.TestCase):
     @fault("inner_lock_waits", r'work on a may never get an inner lock.*holds "stock", and waits for "ledger"',
-           "end that pause or drain until it has finished", "HostAtRisk", work="")
+           "end that pause until it has finished", "HostAtRisk", work="")
     def test_the_inner_lock_of_a_holder_is_paused(stage, a, b, c):
         a.cli("pause", "--force", "ledger")
         holder = a.spawn("bellwether", "run", "--election", "stock", "--lock", "--",
@@ -215,6 +215,16 @@ class InnerLocks(harness.TestCase):
         yield
         a.cli("resume", "ledger")
         assert holder.wait() == 0
+
+    @fault("possible_deadlock", r'may be a deadlock of "stock".*on a holds "stock" and waits for that same lock',
+           "end the process", "PossibleDeadlock", work="")
+    def test_a_holder_waits_for_its_own_lock(stage, a, b, c):
+        lock = "bellwether", "run", "--election", "stock", "--lock", "--wait", "2h", "--"
+        holder = a.spawn(*lock, *lock, "true")
+        until(lambda: "may be in a deadlock" in holder.output(), "the call logs its circle", 60)
+        yield
+        holder.stop()
+        b.run(*lock, "true")
 
 
 if __name__ == "__main__":

@@ -63,8 +63,9 @@ class _Nested(harness.TestCase):
         drain = self.host.spawn("bellwether", "drain")
         drain.until_says("waiting for its end")
         self.go()
-        drain.until_says('holds "accounts", and may wait for "ledger", which the drain withholds until '
-                         "`bellwether undrain`")
+        drain.until_says('the drain withholds "ledger" from a call on this host; if the holder waits for that call, '
+                         "`bellwether undrain` lets it end")
+        self.assertNotIn("inner_lock_waits", [finding["code"] for finding in self.other.findings()])
         self.host.cli("undrain")
         self.assertEqual((outer.wait(), drain.wait()), (0, 1))
         self.host.cli("drain")

@@ -49,7 +49,12 @@ std::optional<sim::Options> hunting_ground(std::string_view name) {
     options.has_calls = takes("calls-") || is_of_gate;
     options.has_pauses = takes("pauses-");
     options.has_locks = takes("locks-");
-    if (options.has_locks) {  // Their progress is judged after the faults, and busy locks make each second costly.
+    options.has_circles = takes("circles-");
+    if (options.has_circles) {  // A wait counts only after 5 s.
+        options.has_locks = true;
+        options.duration = std::chrono::minutes{2};
+    } else if (options
+                   .has_locks) {  // Their progress is judged after the faults, and busy locks make each second costly.
         options.duration = std::chrono::seconds{1};
         options.nodes = 3;
     }
@@ -73,9 +78,9 @@ std::vector<std::string_view> all_hunting_grounds() {
     for (const sim::NamedMix& mix : sim::all_mixes()) {
         names.push_back(mix.name);
     }
-    names.insert(names.end(),
-                 {"calls", "shards-restarts", "shards-links", "shards-members", "workers-links", "workers-members",
-                  "workers-shards-links", "workers-calls-wiped", "pauses-sessions", "workers-locks-handover"});
+    names.insert(names.end(), {"calls", "shards-restarts", "shards-links", "shards-members", "workers-links",
+                               "workers-members", "workers-shards-links", "workers-calls-wiped", "pauses-sessions",
+                               "workers-locks-handover", "workers-circles-handover"});
     return names;
 }
 

@@ -1,5 +1,5 @@
-// docs/internals/rules.md 19.17, 19.20 and 19.24: a call that is marked as an inner one is served while a lock is held,
-// and a wait that only an operator can end is reported.
+// docs/internals/rules.md 19.17, 19.20 and 19.27: a call that is marked as an inner one is served while a lock is held,
+// and a wait for a paused lock is reported.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -14,13 +14,7 @@ using namespace protocol;
 using testing::HasSubstr;
 
 ProcessOptions call_of_process_70(const std::string& lock, bool is_inner = false) {
-    return {.election = lock,
-            .priority = 1,
-            .is_of_package = true,
-            .is_lock = true,
-            .is_inner = is_inner,
-            .pid = 70,
-            .outer_pid = 70};
+    return {.election = lock, .priority = 1, .is_of_package = true, .is_lock = true, .is_inner = is_inner, .pid = 70};
 }
 
 class AnInnerLock : public WorkOnAHost {
@@ -112,13 +106,24 @@ TEST_P(AnInnerLock, ThatIsPausedIsReportedWithBothLocksAndTheRemedy) {
     EXPECT_EQ(report(), "");
 }
 
-TEST_P(AnInnerLock, WithoutTheMarkIsReportedOnADrainedHost) {
+TEST_P(AnInnerLock, ThatIsPausedIsReportedOnlyWithTheLocksThatItsCallNames) {
+    begin(call_of_process_70("of-another-thread"));
+    ProcessOptions inside = inner_ledger;
+    inside.lock_call.around = {{*ElectionName::parse("accounts"), mesh.process(begin(accounts)).token}};
+    order(CommandKind::pause, "ledger");
+    mesh.campaign(host, inside);
+    mesh.elapse(7s);
+    EXPECT_THAT(report(), HasSubstr(R"(the process 70 holds "accounts", and waits for "ledger")"));
+}
+
+TEST_P(AnInnerLock, IsNotSuspectedInACallThatOnlySharesItsProcess) {
     begin(accounts);
+    order(CommandKind::pause, "stock");
     mesh.drain(host, 1h);
     mesh.campaign(host, ledger);
-    mesh.elapse(7s);
-    EXPECT_THAT(report(), HasSubstr(R"(holds "accounts", and may wait for "ledger", which the drain withholds until )"
-                                    "`bellwether undrain`"));
+    mesh.campaign(host, call_of_process_70("stock"));
+    mesh.elapse(40s);
+    EXPECT_EQ(report(), "");
 }
 
 TEST_P(AnInnerLock, ThatIsMerelyBusyIsNotReported) {
@@ -134,10 +139,10 @@ TEST_P(AnInnerLock, ThatIsMerelyBusyIsNotReported) {
 
 TEST_P(AnInnerLock, IsNotSuspectedInACallOfAnotherProcessOrOneThatIsOlderThanTheLock) {
     order(CommandKind::pause, "ledger");
-    mesh.campaign(host, ledger);
+    mesh.campaign(host, inner_ledger);
     mesh.elapse(1s);
     begin(accounts);
-    mesh.campaign(host, {.election = "ledger", .priority = 1, .is_lock = true, .is_apart = true, .pid = 71});
+    mesh.campaign(host, {.election = "ledger", .priority = 1, .is_lock = true, .is_inner = true, .pid = 71});
     mesh.elapse(10s);
     EXPECT_EQ(report(), "");
 }
@@ -175,12 +180,6 @@ protected:
     SessionId ask(const std::string& lock, bool is_inner = false) {
         return mesh.campaign(workers[0], call_of_process_70(lock, is_inner));
     }
-    [[nodiscard]] std::string report() const {
-        for (const Finding& each : findings(mesh.status(1))) {
-            if (each.code == "inner_lock_waits") return each.sentence;
-        }
-        return "";
-    }
 };
 
 TEST_F(InnerLocksAtALimit, MayUseHalfOfTheSpareSessions) {
@@ -206,28 +205,6 @@ TEST_F(InnerLocksAtALimit, MayUseMoreElectionsThanTheOuterLocks) {
     const int outer = names;
     while (refusal_of(mesh.campaign(1, call_of_process_70("lock" + std::to_string(names), true))).empty()) ++names;
     EXPECT_EQ(names - outer, 2);
-}
-
-TEST_F(InnerLocksAtALimit, WithoutTheMarkAreReportedOnlyIfNoLockEnds) {
-    std::vector<SessionId> holders = fill_with_outer_locks();
-    const auto ask_in_vain = [&](int seconds) {
-        for (int second = 0; second < seconds; ++second) {
-            for (const char* lock : {"ledger", "a-further-order", "ledger"}) EXPECT_NE(refusal_of(ask(lock)), "");
-            mesh.elapse(1s);
-        }
-    };
-    for (std::size_t round = 0; round < 3; ++round) {
-        ask_in_vain(10);
-        EXPECT_EQ(report(), "");
-        mesh.resign(holders[round]);
-        mesh.elapse(10ms);
-        ASSERT_EQ(refusal_of(ask("order-" + std::to_string(round))), "");
-    }
-    ask_in_vain(17);
-    EXPECT_THAT(report(), HasSubstr(R"(holds "order-0", "order-1" and 78 more, and may wait for "ledger", for which )"
-                                    "this host has no room"));
-    mesh.elapse(7s);
-    EXPECT_EQ(report(), "") << "the callers have given up";
 }
 
 }  // namespace

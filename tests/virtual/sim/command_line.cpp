@@ -130,7 +130,9 @@ void add_options(CLI::App& app, Call& call, Words& words) {
     app.add_flag("--workers", call.options.has_workers,
                  "Workers come and go. They run a service, and take part in --calls and --shards");
     app.add_flag("--pauses", call.options.has_pauses, "An operator pauses and resumes services, shards and the job");
-    app.add_flag("--locks", call.options.has_locks, "Scripts and threads take locks, which must make progress");
+    CLI::Option* locks =
+        app.add_flag("--locks", call.options.has_locks, "Scripts and threads take locks, which must make progress");
+    app.add_flag("--circles", call.options.has_circles, "The threads take their locks in any order")->needs(locks);
     auto* no_rest =
         app.add_flag("--no-rest", call.options.lets_none_rest, "No election sleeps; the run must have the same hash");
     app.add_flag("--status", call.options.hashes_status, "The hash takes the status after each step, too")

@@ -1,6 +1,7 @@
 #include "tests/virtual/sim/lock_takers.hpp"
 
 #include <algorithm>
+#include <span>
 #include <string>
 #include <utility>
 
@@ -25,12 +26,18 @@ bool is_to_be_removed(const Daemon& daemon) {
 
 }  // namespace
 
-LockTakers::LockTakers(const Plan& plan, Processes::World world, Turns& turns, std::function<void()> on_call)
+LockTakers::LockTakers(const Plan& plan, Processes::World world, Turns& turns, Deadlocks& deadlocks,
+                       std::function<void()> on_call)
     : world_{std::move(world)},
       turns_{turns},
+      deadlocks_{deadlocks},
       on_call_{std::move(on_call)},
       dice_{Random::stream(plan.options.seed, stream_of_takers)} {
     if (!plan.has_lock_takers) return;
+    if (plan.options.has_circles) {
+        add_careless_threads(plan.hosts());
+        return;
+    }
     const Duration begin = std::max(Duration{}, plan.end.time_since_epoch() - takers_begin_before_end);
     const ElectionName ledger = drawn_lock("-ledger");
     for (std::size_t host = 1; host <= plan.hosts(); ++host) {
@@ -44,6 +51,18 @@ LockTakers::LockTakers(const Plan& plan, Processes::World world, Turns& turns, s
             thread.locks.push_back(ledger);
             add(std::move(thread), begin + dice_.between(Duration{}, 2s));
         }
+    }
+}
+
+// Those that hold their locks for long make others wait outside any circle.
+void LockTakers::add_careless_threads(std::size_t hosts) {
+    for (std::uint64_t left = dice_.between(3, 5); left > 0; --left) {
+        add({.host = {static_cast<std::uint16_t>(dice_.between(1, hosts))},
+             .longest_hold = dice_.once_in(2) ? 12s : 1s,
+             .longest_rest = 500ms,
+             .is_of_package = !dice_.once_in(3),
+             .is_careless = true},
+            dice_.between(Duration{}, 2s));
     }
 }
 
@@ -117,6 +136,10 @@ void LockTakers::keep_alive(Thread& thread) {
 // --- A round ---
 
 void LockTakers::go_on(Thread& thread) {
+    if (thread.is_careless && thread.calls.empty()) {
+        thread.locks.resize(dice_.between(1, 3));
+        for (ElectionName& lock : thread.locks) lock = drawn_lock("-account-" + std::to_string(dice_.below(4)));
+    }
     if (thread.calls.size() == thread.locks.size()) {
         thread.has_ended = thread.is_of_crowd;
         if (thread.has_ended) last_end_in_crowd_ = world_.now;
@@ -138,17 +161,43 @@ void LockTakers::ask(Thread& thread) {
     on_call_();
     const bool is_inner = thread.calls.size() > 1;
     world_.tell(thread.host, "a thread asks for " + call.lock.str() + (is_inner ? ", inside another lock" : ""));
-    world_.deliver(daemon, SessionEvent{call.session, SessionJoin{.election = call.lock,
-                                                                  .priority = Priority{1},
-                                                                  .is_of_package = thread.is_of_package,
-                                                                  .is_lock = true,
-                                                                  .is_inner = is_inner}});
+    world_.deliver(
+        daemon, SessionEvent{call.session,
+                             SessionJoin{.election = call.lock,
+                                         .priority = Priority{1},
+                                         .is_of_package = thread.is_of_package,
+                                         .is_lock = true,
+                                         .is_inner = is_inner,
+                                         .lock_call = thread.is_careless ? begin_careless_wait(thread) : LockCall{}}});
+}
+
+// Some calls have a time limit, some were only started by their holder, and some are ended from outside.
+LockCall LockTakers::begin_careless_wait(Thread& thread) {
+    const Call& call = thread.calls.back();
+    const bool is_blocked = !dice_.once_in(8);
+    LockCall said{.is_endless = !dice_.once_in(8)};
+    std::vector<ElectionName> held;
+    for (const Call& outer : std::span{thread.calls}.first(thread.calls.size() - 1)) {
+        said.around.push_back({outer.lock, outer.token, is_blocked});
+        held.push_back(outer.lock);
+    }
+    const bool is_certain = is_blocked && said.is_endless;
+    if (is_certain) deadlocks_.waits(world_.now, call.session, held, call.lock);
+    if (!is_certain || dice_.once_in(3)) {
+        after(dice_.between(4s, 12s), [this, &thread, session = call.session] {
+            const bool waits =
+                !thread.calls.empty() && thread.calls.back().session == session && !thread.calls.back().holds;
+            if (waits) release_all(thread);
+        });
+    }
+    return said;
 }
 
 // The innermost lock goes first. The thread then begins its next round.
 void LockTakers::release_all(Thread& thread) {
     for (; !thread.calls.empty(); thread.calls.pop_back()) {
         const Call& call = thread.calls.back();
+        deadlocks_.ends(call.session);
         if (by_session_.erase(call.session) == 0) continue;
         if (call.has_joined && !call.holds) turns_.gave_up(thread.host, call.lock);
         if (Daemon* daemon = daemon_of(thread, call))
@@ -171,6 +220,8 @@ void LockTakers::told(Daemon& daemon, const TellSession& tell) {
     } else if (const auto* granted = std::get_if<session::Granted>(&tell.message)) {
         world_.invariants.session_told(world_.now, call.daemon, call.lock, call.session, *granted, true, daemon.clock);
         if (std::exchange(call.holds, true)) return release_all(thread);  // It has lost the lock in between.
+        call.token = granted->token;
+        deadlocks_.ends(call.session);
         turns_.granted(world_.now, thread.host, call.lock);
         const bool waits_for_crowd = thread.is_of_crowd && thread.calls.size() == 1;
         in_this_round(thread, waits_for_crowd ? outer_hold_of_crowd : dice_.between(1ms, thread.longest_hold),
@@ -182,8 +233,10 @@ void LockTakers::told(Daemon& daemon, const TellSession& tell) {
         if (is_planned_step(revoke->reason))
             world_.violate("19.17", "a thread loses " + call.lock.str() + " by a planned step");
         release_all(thread);
-    } else if (std::holds_alternative<session::Refused>(tell.message)) {
+    } else if (const auto* refused = std::get_if<session::Refused>(&tell.message)) {
+        if (refused->reason == "deadlock") deadlocks_.refused(call.session);
         if (call.has_joined) return release_all(thread);
+        deadlocks_.ends(call.session);
         by_session_.erase(std::exchange(call.session, {}));
         in_this_round(thread, dice_.between(100ms, 300ms), &LockTakers::ask);
     }

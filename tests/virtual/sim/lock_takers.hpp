@@ -1,6 +1,6 @@
 // The threads of a simulated mesh that take locks without end, on voters and workers. Each holds its lock for a time
-// from the grant, and some take a marked inner one meanwhile. They take their locks in one order, so they have no
-// deadlock of their own.
+// from the grant, and some take a marked inner one meanwhile. They take their locks in one order, unless the
+// run has circles.
 #pragma once
 
 #include <cstdint>
@@ -10,6 +10,7 @@
 #include <optional>
 #include <vector>
 
+#include "tests/virtual/checker/deadlocks.hpp"
 #include "tests/virtual/checker/turns.hpp"
 #include "tests/virtual/sim/processes.hpp"
 
@@ -18,7 +19,8 @@ namespace bellwether::sim {
 class LockTakers {
 public:
     // `on_call` hears of each call that joins or leaves.
-    LockTakers(const Plan& plan, Processes::World world, protocol::Turns& turns, std::function<void()> on_call);
+    LockTakers(const Plan& plan, Processes::World world, protocol::Turns& turns, protocol::Deadlocks& deadlocks,
+               std::function<void()> on_call);
 
     [[nodiscard]] static bool owns(protocol::SessionId session) { return session.value >= first_session; }
 
@@ -40,6 +42,7 @@ private:
         protocol::Instance daemon{};
         bool has_joined{};
         bool holds{};
+        protocol::Token token{};
     };
     struct Thread {
         NodeId host{};
@@ -48,11 +51,13 @@ private:
         Duration longest_rest{};
         bool is_of_package{};
         bool is_of_crowd{};
+        bool is_careless{};  // It draws its locks anew for each round, and some calls give up.
         bool has_ended{};
         std::vector<Call> calls{};  // All but the last one hold their lock.
         std::uint32_t round{};  // What was planned for an earlier one does not happen.
     };
 
+    void add_careless_threads(std::size_t hosts);
     void add(Thread thread, Duration begins_after);
     void after(Duration span, std::function<void()> errand);
     void in_this_round(Thread& thread, Duration span, void (LockTakers::*step)(Thread&));
@@ -61,10 +66,12 @@ private:
     void keep_alive(Thread& thread);
     void go_on(Thread& thread);
     void ask(Thread& thread);
+    [[nodiscard]] protocol::LockCall begin_careless_wait(Thread& thread);
     void release_all(Thread& thread);
 
     Processes::World world_;
     protocol::Turns& turns_;
+    protocol::Deadlocks& deadlocks_;
     std::function<void()> on_call_;
     Random dice_;
     std::deque<Thread> threads_;

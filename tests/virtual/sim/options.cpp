@@ -66,6 +66,7 @@ std::string arguments(const Options& options) {
     if (options.has_workers) text += " --workers";
     if (options.has_pauses) text += " --pauses";
     if (options.has_locks) text += " --locks";
+    if (options.has_circles) text += " --circles";
     if (options.asks_early) text += " --ask-early";
     if (options.hashes_status) text += " --status";
     if (options.nodes != 0) {

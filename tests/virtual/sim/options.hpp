@@ -71,6 +71,7 @@ struct Options {
     bool has_workers = false;  // Beside the nodes, and a service on both: plan_workers.hpp.
     bool has_pauses = false;  // An operator pauses and resumes the work that there is: plan_pauses.hpp.
     bool has_locks = false;  // Scripts and threads take locks: plan_locks.hpp, lock_takers.hpp.
+    bool has_circles = false;  // With `has_locks`: the threads take theirs in any order.
     bool asks_early = false;  // Before each event a node is asked whether it has anything to do before its deadline.
     bool lets_none_rest = false;  // Each step looks at every election, as if a word or a deadline was for all.
     // The hash takes the node's status after each step, too. That is slow, and the status of a sleeping election lags.

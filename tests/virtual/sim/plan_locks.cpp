@@ -32,6 +32,24 @@ void add_script(Plan& plan, Random& dice, const ElectionName& lock, Duration at)
     }
 }
 
+// The news of a wait comes later than a wait needs to count.
+void add_slow_links(Plan& plan, Random& dice, Duration span) {
+    for (int links = 0; links < 2; ++links) {
+        const Duration delay = dice.between(5s, 15s);
+        const auto a = static_cast<std::uint16_t>(dice.between(1, plan.hosts()));
+        const auto b = static_cast<std::uint16_t>(dice.between(1, plan.nodes.size()));
+        if (a == b || span < 3 * delay) continue;
+        const Duration at = dice.between(Duration{}, delay);
+        plan.faults.push_back({.at = TrueTime{} + at,
+                               .lasts = span - at - 2 * delay,
+                               .kind = FaultKind::slow_link,
+                               .a{a},
+                               .b{b},
+                               .amount = delay});
+    }
+    plan.sort_faults();
+}
+
 }  // namespace
 
 void add_locks(Plan& plan) {
@@ -55,6 +73,7 @@ void add_locks(Plan& plan) {
             add_script(plan, dice, lock, at + dice.between(Duration{}, 5ms));
         }
     }
+    if (plan.options.has_circles && plan.has_lock_takers) add_slow_links(plan, dice, span);
 }
 
 ElectionName drawn_lock(const std::string& suffix) { return ElectionName::parse(prefix_of_locks + suffix).value(); }

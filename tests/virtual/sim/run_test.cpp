@@ -99,6 +99,20 @@ TEST(SimulatedLocks, MakeProgressOnVotersAndWorkers) {
     EXPECT_GE(2 * totals.locks_judged, totals.seeds);
 }
 
+TEST(SimulatedCircles, EndByOneRefusalAndNoOtherCallIsRefused) {
+    for (const Mix mix : {Mix::handover, Mix::links}) {
+        const Options options{.mix = mix,
+                              .duration = 2min,
+                              .nodes = 3,
+                              .has_workers = mix == Mix::handover,
+                              .has_locks = true,
+                              .has_circles = true};
+        const Totals totals = campaign(options, 1, 3, 1);
+        EXPECT_TRUE(totals.failures.empty()) << told(totals);
+        EXPECT_GT(totals.locks_judged, 0U);
+    }
+}
+
 class PartialPartition : public ::testing::TestWithParam<NamedScenario> {};
 
 TEST_P(PartialPartition, HasALeaderWithin4DAndNoChangeAfterwards) {

@@ -245,6 +245,7 @@ private:
     protocol::PausedWork paused_work_;
     Operator operator_;
     protocol::Turns turns_;
+    protocol::Deadlocks deadlocks_;
     LockTakers takers_;
     LastPhase last_phase_;
 

@@ -1,7 +1,7 @@
 // The last phase of a run with locks: they must make progress. It begins when all other goals have been judged, because
 // a lasting drain, stop, restart or removal would upset those. The faults that have stayed end, and so does all other
 // work. An operator then takes one such step and never takes it back. That step must end (L19), and each other host
-// must get its turns (L20).
+// must get its turns (L20). A run with circles has no such step, and its circles must end (L21).
 #include <algorithm>
 #include <string>
 #include <vector>
@@ -54,6 +54,12 @@ void World::look_at_locks() {
         if (!restarts_.empty()) return go_to(settles);
         // A quarantine, a cool-down, and what the operator has asked for last.
         if (lasts >= 6 * outcome_.lease + 2s) go_to(expect_turns() ? takes_turns : over);
+    } else if (plan_.options.has_circles) {
+        const Duration time_for_circle = 8s + 2 * outcome_.lease;
+        if (lasts > time_for_circle) deadlocks_.expect_no_circle_since(now_ - time_for_circle);
+        if (lasts < time_for_circle + 30s) return;
+        outcome_.has_judged_locks = deadlocks_.broken() > 0;
+        go_to(over);
     } else if (last_phase_.stage == takes_turns && lasts >= turns_before_step) {
         go_to(waits_for_step);
         take_lasting_step();
@@ -88,6 +94,7 @@ bool World::expect_turns() {
     for (const Daemon& worker : workers()) {
         if (worker.machine && worker.voters == daemons_.front().setup.voters()) able.push_back(worker.id());
     }
+    if (plan_.options.has_circles) return true;
     Turns::Goal goal{.longest_turn = 1s};
     for (const NodeId host : takers_.hosts()) {
         if (std::ranges::count(able, host) > 0) goal.hosts.insert(host);

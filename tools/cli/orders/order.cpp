@@ -53,7 +53,8 @@ protocol::Frame reply_to(const std::string& type, const OrderOptions& options) {
                                            .election = options.election,
                                            .target = options.target,
                                            .hold = options.hold,
-                                           .keep = options.keep};
+                                           .keep = options.keep,
+                                           .is_endless = !options.has_timeout};
     const auto run_dir = daemon_for(options);
     const bool moves_work = type.starts_with("drain") || type == "transfer" || type == "stepdown";
     auto answer = moves_work ? ask_for_handover(run_dir, request, options.timeout, !options.has_timeout)
@@ -102,11 +103,24 @@ protocol::Frame first_reply_to(const std::string& type, const OrderOptions& opti
     }
 }
 
+// No mark says whether the holder needs such a lock, so this is no finding. Returns whether there is one.
+bool name_withheld_locks(const protocol::Status& status) {
+    std::vector<protocol::ElectionName> names;
+    for (const protocol::ElectionStatus& election : status.elections) {
+        if (election.lock_awaits_undrain) names.push_back(election.name);
+    }
+    if (names.empty()) return false;
+    run::say("note: the drain withholds " + protocol::quoted_work(status, names) +
+             " from a call on this host; if the holder waits for that call, `bellwether undrain` lets it end");
+    return true;
+}
+
 // A scheduled job or a lock may last for hours, so the daemon answers at once, and is asked again until its end.
 protocol::Frame reply_after_job(const std::string& type, const OrderOptions& options) {
     constexpr int ask_again_ms = 200;
     const protocol::Time give_up_at = options.has_timeout ? client::now() + options.timeout : protocol::never;
     bool was_not_eligible = false;
+    bool has_named_withheld = false;  // Only once, because a server may go on asking for further locks.
     protocol::Time look_at = protocol::long_ago;
     for (bool has_waited = false;; has_waited = true) {
         protocol::Frame frame = has_waited ? reply_to(type, options) : first_reply_to(type, options);
@@ -129,7 +143,10 @@ protocol::Frame reply_after_job(const std::string& type, const OrderOptions& opt
             if (client::now() >= look_at) {
                 look_at = client::now() + std::chrono::seconds{1};
                 const auto answer = read_status(daemon_for(options), answer_timeout);
-                if (const auto* known = std::get_if<StatusReply>(&answer)) tell_of_inner_waits(known->status);
+                if (const auto* known = std::get_if<StatusReply>(&answer)) {
+                    tell_of_inner_waits(known->status);
+                    if (type == "drain") has_named_withheld = has_named_withheld || name_withheld_locks(known->status);
+                }
             }
         }
         (void)::poll(nullptr, 0, ask_again_ms);
@@ -203,7 +220,8 @@ void name_work_that_stays(const protocol::Status& status, const std::string& typ
 
 void tell_of_inner_waits(const protocol::Status& status) {
     for (const protocol::Finding& finding : protocol::findings(status)) {
-        if (finding.code == "inner_lock_waits") run::say_once("warning: " + finding.sentence + "; " + finding.remedy);
+        if (finding.code == "inner_lock_waits" || finding.code == "possible_deadlock")
+            run::say_once("warning: " + finding.sentence + "; " + finding.remedy);
     }
 }
 

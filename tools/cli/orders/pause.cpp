@@ -61,7 +61,8 @@ struct StopWait {
         return {.type = "await_stop",
                 .election = name,
                 .hold = std::clamp<protocol::Duration>(give_up_at - now, 100ms, turn),
-                .waited = now - began};
+                .waited = now - began,
+                .is_endless = give_up_at == protocol::never};
     }
 };
 

@@ -103,7 +103,8 @@ std::string election_table(const Status& status, const MeshForecast* forecast, c
         const ElectionStatus& election = *each;
         const std::string name = election.name.str();
         const std::string leader = status.name_of(election.leader);
-        if (is_short && !status.lacks_leader(election) && !stands_out(election)) {
+        const bool may_hang = rows.size() <= most_elections && is_long_awaited(status, election);
+        if (is_short && !status.lacks_leader(election) && !stands_out(election) && !may_hang) {
             ++hidden;
             continue;
         }

@@ -33,6 +33,7 @@ std::vector<FromProcess> one_of_each_process_message() {
             Alive{.condition = Condition{.health = Health::fails, .text = "no licence"}},
             Revoked{.token = {8001}},
             Campaign{.is_lock = true, .is_inner = true},
+            Campaign{.lock_call = {.is_endless = true, .around = {{.token = {8001}, .is_blocked = true}}}},
             Campaign{.is_package = true},
             Alive{.exit_status = 1, .failure = Failure::stuck},
             Resign{}};
@@ -119,6 +120,12 @@ TEST(ProcessMessages, HaveTheKeysOfTheContract) {
                    R"({"v":1,"type":"revoked","token":8001})"
                    "\n"
                    R"({"v":1,"type":"campaign","election":"default","lock":true,"inner":true})"
+                   "\n"
+                   R"({"v":1,"type":"campaign","election":"default","lock_call":"endless blocks=default:8001"})"
+                   "\n"
+                   R"({"v":1,"type":"campaign","election":"default","package":true})"
+                   "\n"
+                   R"({"v":1,"type":"alive","status":1,"failure":"stuck"})"
                    "\n"
                    R"({"v":1,"type":"resign"})"
                    "\n");

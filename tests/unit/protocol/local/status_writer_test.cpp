@@ -81,24 +81,24 @@ std::string shown(const Status& status) {
 }
 
 TEST(StatusCodec, ANodeIsShownWithUnitsInItsNames) {
-    EXPECT_EQ(
-        shown(of_a_node()),
-        R"({"v":1,"type":"status","id":7,"status":{"version":"0.1.0","cluster":"mesh","node":"a","node_id":1,)"
-        R"("voter":true,"priority":10,"incarnation":77,"clock_ns":5000000000,"heartbeat_ms":50,"lease_ms":300,)"
-        R"("votes":true,"quarantine_left_ms":0,"new_state":false,"draining":false,"leaving":false,)"
-        R"("voters":3,"quorum":2,"linked":2,"quorum_linked":true,"config_hash":9,)"
-        R"("membership":{"generation":1,"phase":0,"voters_hash":5},"floor":2,"clock_alarms":0,)"
-        R"("refused_messages":0,"namesakes":[],"waiting_for_restart":[],"refused_reload":"",)"
-        R"("tables_without_room":[],"stays_drained":false,"unfit":true,)"
-        R"("health":"unsure","check":"no answer","voter_list":[],"voter_list_ids":[],"wanted_voters":[],)"
-        R"("wanted_voters_ids":[],"change":"","joined_last":false,)"
-        R"("first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
-        R"("waking_waits_for":[],"waking_waits_for_ids":[],)"
-        R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
-        R"("unreached":[],"unreached_ids":[],"troubles":[],"unix_s":0,"job_records":0,"shard_sets":[],)"
-        R"("losses":[],"elections":[],"peers":[],"jobs":[],"pauses":[],"forgotten":[],"work":[],"tells_of_work":false,)"
-        R"("stands_aside_for":[],"stands_aside_for_ids":[],"other_mesh_is_idle":false,"tokens_up_to":0,)"
-        R"("established":true,"counters":{"frames_refused":3}}})");
+    EXPECT_EQ(shown(of_a_node()),
+              R"({"v":1,"type":"status","id":7,"status":{"version":"0.1.0","cluster":"mesh","node":"a","node_id":1,)"
+              R"("voter":true,"priority":10,"incarnation":77,"clock_ns":5000000000,"heartbeat_ms":50,"lease_ms":300,)"
+              R"("votes":true,"quarantine_left_ms":0,"new_state":false,"draining":false,"leaving":false,)"
+              R"("voters":3,"quorum":2,"linked":2,"quorum_linked":true,"config_hash":9,)"
+              R"("membership":{"generation":1,"phase":0,"voters_hash":5},"floor":2,"clock_alarms":0,)"
+              R"("refused_messages":0,"namesakes":[],"waiting_for_restart":[],"refused_reload":"",)"
+              R"("tables_without_room":[],"stays_drained":false,"unfit":true,)"
+              R"("health":"unsure","check":"no answer","voter_list":[],"voter_list_ids":[],"wanted_voters":[],)"
+              R"("wanted_voters_ids":[],"change":"","joined_last":false,)"
+              R"("first_boot_waits_for":[],"first_boot_waits_for_ids":[],)"
+              R"("waking_waits_for":[],"waking_waits_for_ids":[],)"
+              R"("lease_used_ms":null,"lease_used_paused_ms":0,"lease_used_ago_ms":0,)"
+              R"("unreached":[],"unreached_ids":[],"troubles":[],"unix_s":0,"job_records":0,"shard_sets":[],)"
+              R"("losses":[],"elections":[],"peers":[],"jobs":[],"pauses":[],"lock_circles":[],)"
+              R"("forgotten":[],"work":[],"tells_of_work":false,)"
+              R"("stands_aside_for":[],"stands_aside_for_ids":[],"other_mesh_is_idle":false,"tokens_up_to":0,)"
+              R"("established":true,"counters":{"frames_refused":3}}})");
 }
 
 TEST(StatusCodec, NodesAreShownByNameAndById) {
@@ -120,7 +120,8 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("timeout_follows_grace":false,"handover_time_ms":0,"paused":false,)"
                          R"("withholding":[],"withholding_ids":[],"resuming":false,"lost_session_left_ms":0,)"
                          R"("lock":false,"lock_awaits_undrain":false,"unheard_leader":null,"unheard_leader_id":0,)"
-                         R"("supporters":[],"supporters_ids":[],"without_leader_ms":null})"))
+                         R"("supporters":[],"supporters_ids":[],"without_leader_ms":null,)"
+                         R"("was_lock":false,"waiting":[],"holder_pid":0,"may_be_older":false})"))
         << shown(status);
 }
 

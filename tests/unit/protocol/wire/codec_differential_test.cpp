@@ -36,9 +36,11 @@ TEST(CodecDifferential, BothAgreeOnGoodFrames) {
 
 TEST(CodecDifferential, BothReadWhatAHeartbeatSaysOfFailures) {
     WorkerHeartbeat beat = tests::a_worker_heartbeat();
-    beat.heartbeat.elections = {{.remarks{.keeps_failing = true}},
-                                {.name = *ElectionName::parse("migrate"), .remarks{.holds_lock = true}}};
+    beat.heartbeat.elections = {
+        {.remarks{.keeps_failing = true}},
+        {.name = *ElectionName::parse("migrate"), .remarks{.holds_lock = true, .has_next_call = true}}};
     beat.heartbeat.outages = {{.first_failure_ms = 70'000, .last_failure_ms = 12'000}};
+    beat.heartbeat.lock_waits = {{.is_endless = true, .host = "w", .pid = 70, .since_ms = 6'000, .seen_ms = 20}};
     beat.ends = {{.token{1001}, .died = true, .hung_up = true}};
     EXPECT_EQ(naive_decode(encoded(beat)), Message{beat});
     expect_agreement(encoded(beat));

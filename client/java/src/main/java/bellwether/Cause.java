@@ -65,10 +65,11 @@ final class Cause {
             case "lost" -> name(TELLING_REFUSALS.contains(word) ? word : "");
             default -> { }
         }
-        boolean namesCause = isJob || !ORDINARY.contains(word);
+        boolean namesCause = isJob || line.is("circle") || !ORDINARY.contains(word);
         if (event.equals("pending")) text = namesCause ? line.text("text") : "";
         if (event.equals("joined") || event.equals("granted")) text = "";
         if (event.equals("joined")) quietUntil = now + Math.max(quietUntil - now, QUIET_AFTER_JOIN);
+        if (line.is("circle")) quietUntil = now;
         // A job is silent until it gives up, because cron mails each line.
         if (event.equals("lost") || text.equals(logged) || isJob || now - quietUntil < 0) return;
         logged = text;
