@@ -50,10 +50,11 @@ std::optional<ControlReply> reply_to_own_work(const ControlRequest& request,
     if (request.type == "drain" && !work_above.empty()) {
         return refuse(
             request, "own_work",
-            fmt::format("nothing was done, because this drain would wait for the end of \"{}\", under which it "
-                        "runs itself. To patch hosts in turn, take no lock, and run `bellwether status --wait 2m && "
-                        "bellwether drain` on one host after the other: see {}",
-                        work_above.back().str(), protocol::manual::maintenance));
+            fmt::format(
+                "nothing was done, because this drain would wait for the end of \"{}\", under which it "
+                "runs itself. To patch hosts in turn, take no lock. On one host at a time, run `bellwether drain`, "
+                "patch it, run `bellwether undrain`, and go on when `bellwether status --ready` succeeds there: see {}",
+                work_above.back().str(), protocol::manual::maintenance));
     }
     if (!std::ranges::contains(work_above, request.election)) return std::nullopt;
     const std::string name = request.election.str();

@@ -285,9 +285,8 @@ bool Election::is_held_as_lock(const KnownLeader& leader) const {
 // A holder may let go before this node has heard of its win.
 void Election::note_use_as_lock(const KnownLeader& leader) {
     const auto wants_lock = [](const auto& other) { return other.second.view.remarks.holds_lock; };
-    was_lock_ = leader.node != nobody
-                    ? is_held_as_lock(leader)
-                    : was_lock_ || shown_.remarks.holds_lock || std::ranges::any_of(others_.all(), wants_lock);
+    if (leader.node != nobody) return lock_.see_leader(host_, leader.token, is_held_as_lock(leader));
+    if (shown_.remarks.holds_lock || std::ranges::any_of(others_.all(), wants_lock)) lock_.see_call();
 }
 
 // A voter that supports a worker repeats `holds_lock` for it, so there only its candidacy shows a call of its own.
@@ -350,8 +349,12 @@ ElectionStatus Election::status(Time now) const {
         status.supporters = std::move(unheard.supporters);
     }
     status.is_lock = is_held_as_lock(known);
-    status.was_lock = was_lock_;
-    if (status.is_lock || was_lock_) status.waiting = hosts_waiting_for_lock(known, now);
+    status.was_lock = lock_.was_lock();
+    if (status.is_lock) {
+        status.held_for = now - lock_.holder_known_since();
+        status.may_be_older = !is_leading() && lock_.was_out_of_touch();
+    }
+    if (status.is_lock || status.was_lock) status.waiting = hosts_waiting_for_lock(known, now);
     status.without_leader_for = leader_view_.without_leader_for(now);
     status.lock_awaits_undrain = lock_awaits_undrain();
     status.sessions = sessions_.size();

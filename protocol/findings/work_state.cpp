@@ -28,22 +28,23 @@ std::string without_candidate(const Status& status, const ElectionStatus& electi
 
 std::string how_it_was_taken(const ElectionStatus& lock) {
     std::string words = "taken";
-    if (lock.unchanged_for) {
-        const auto age = std::chrono::floor<std::chrono::seconds>(*lock.unchanged_for);
+    if (lock.held_for) {
+        const auto age = std::chrono::floor<std::chrono::seconds>(*lock.held_for);
         words += age == 0s ? " just now" : (lock.may_be_older ? " at least " : " ") + text(age) + " ago";
     }
     return lock.holder_pid == 0 ? words : words + " by " + process_text(lock.holder_pid);
 }
 
 bool is_long_awaited(const Status& status, const ElectionStatus& election) {
-    return election.is_lock && election.unchanged_for > 30s && !hosts_waiting_for(status, election).empty();
+    return election.is_lock && election.held_for > 30s && !hosts_waiting_for(status, election).empty();
 }
 
 std::vector<std::string> hosts_waiting_for(const Status& status, const ElectionStatus& lock) {
     std::vector<std::string> hosts = lock.waiting;
     // Only a voter that serves the workers knows which ones wait. A worker also hears of its own call in this way.
     const bool is_own_call = status.is_worker && std::ranges::contains(hosts, status.name);
-    if (lock.ready_workers > 0 && status.workers.limit == 0 && !is_own_call) hosts.emplace_back("a worker");
+    if (lock.ready_workers > 0 && status.workers.limit == 0)
+        hosts.emplace_back(is_own_call ? "perhaps other workers" : "a worker");
     return hosts;
 }
 

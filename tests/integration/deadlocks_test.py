@@ -84,15 +84,18 @@ class _Circles(harness.TestCase):
         first, second = self.hosts
         go = self.folder() / "go"
         wait = f"echo holds; until test -e {harness.plain(go)}; do sleep 0.05; done"
-        calls = [first.spawn(*lock("audit"), "sh", "-c", f'{wait}; "$@" & sleep 9', "sh", *lock("books"), "true"),
+        audit = "env", "--default-signal=INT,QUIT", *lock("audit")  # The test itself may run in the background.
+        calls = [first.spawn(*audit, "sh", "-c", f'{wait}; "$@" & exec sleep 9', "sh", *lock("books"), "true"),
                  second.spawn(*lock("books"), "sh", "-c", f'{wait}; "$@"', "sh", *lock("audit"), "true"),
-                 first.spawn(*lock("cash"), "sh", "-c", f'{wait}; "$@"', "sh", *lock("debts"), "true"),
+                 first.spawn(*lock("costs"), "bash", "-c", f'{wait}; : && "$@" & sleep 9', "sh", *lock("bills"), "true"),
+                 second.spawn(*lock("bills"), "sh", "-c", f'{wait}; "$@"', "sh", *lock("costs"), "true"),
+                 first.spawn(*lock("cash"), *lock("cheques"), "sh", "-c", f'{wait}; "$@"', "sh", *lock("debts"), "true"),
                  second.spawn(*lock("debts"), "sh", "-c", f'{wait}; "$@"', "sh", *lock("cash"), "true")]
         for call in calls:
             call.until_says("holds")
         go.touch()
-        self.assertEqual([call.wait() for call in calls], [0, 0, 124, 0])
-        self.assertEqual(["deadlock" in call.output() for call in calls], [False, False, True, False])
+        self.assertEqual([call.wait() for call in calls], [0, 0, 0, 0, 124, 0])
+        self.assertEqual(["deadlock" in call.output() for call in calls], 4 * [False] + [True, False])
 
     def test_an_order_does_not_wait_for_its_own_caller(self):
         host = self.hosts[0]
@@ -102,10 +105,10 @@ class _Circles(harness.TestCase):
                               (lock("patch"), ["transfer", "--election", "patch", "--to", self.other.name])):
             self.assertIn("nothing was done", host.run(*around, "bellwether", *order, status=1).text)
         self.assertFalse(host.status()["draining"])
-        remedy = host.run(*lock("patch"), "bellwether", "drain", status=1).text.split("`")[1]
-        host.run("sh", "-c", remedy)
-        self.assertTrue(host.status()["draining"])
-        host.cli("undrain")
+        remedy = host.run(*lock("patch"), "bellwether", "drain", status=1).text.split("`")[1::2]
+        for command, is_drained in zip(remedy, (True, False, False), strict=True):
+            host.run(*command.split())
+            self.assertEqual(host.status()["draining"], is_drained)
         self.assertIn("waiting for its end",
                       host.run(*lock("patch"), "bellwether", "drain", "--timeout", "1s", status=1).text)
         host.cli("undrain")

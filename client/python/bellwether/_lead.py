@@ -18,7 +18,7 @@ from typing import Any, NamedTuple, TypeVar, Union
 from bellwether import _platform, _threads
 from bellwether._leadership import Leadership
 from bellwether._log import log
-from bellwether._node import Error, Folder, Stopped, find
+from bellwether._node import Error, Folder, Stopped, Timeout, find
 from bellwether._outcome import CLEAN_STOP, STUCK, UNASKED, Outcome, is_orderly, outcome_of
 from bellwether._pace import Pace, limit, pace_of
 from bellwether._reports import Reports
@@ -316,6 +316,8 @@ class Lead(Leadership):
         while True:
             try:
                 return self._take_part()
+            except Timeout:  # The daemon has ended the wait.
+                raise
             except OSError as error:
                 obstacle = error
             if self._has_begun or self.reason:
@@ -366,10 +368,11 @@ class Lead(Leadership):
             if (is_silent or session.token) and self._wait.seconds_left() <= 0:  # Late deadlines may keep coming.
                 raise TimeIsUp(session.cause)
             try:
-                offer = self._hear_as_candidate(session, session.next_event(self._wait.seconds_left()))
+                heard = session.next_event(self._wait.seconds_left())
             except socket.timeout:
                 is_silent = True
                 continue
+            offer = self._hear_as_candidate(session, heard)
             if offer and _platform.now() < offer.valid_until:
                 return offer
 

@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import inspect
-import itertools
 import os
 import sys
 import threading
@@ -14,7 +13,6 @@ from types import FrameType
 
 MOST_OUTER_LOCKS = 32  # The daemon takes no more names.
 ENTER = {"__enter__", "__aenter__"}
-ASYNC = inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
 GENERATOR = inspect.CO_GENERATOR | inspect.CO_ASYNC_GENERATOR
 
 
@@ -30,9 +28,9 @@ class Nest:
         self._token = 0
         self._thread = threading.current_thread()
         self._block: FrameType | None = None  # The frame of the `with`, while the lock is held.
+        self._caller = _caller()
         self._blocked = self._locks_blocked_by_call(is_async)
         self._inherited = [each for each in _chain.get() if each._is_held()]
-        self._caller = _caller()
         self._holding_pid = 0  # A child made by fork() would never see the end of the lock.
         self._outermost: Nest | None = None  # Of the whole context.
         self._own: Nest | None = None  # The outermost lock that the calling thread or task has taken itself.
@@ -74,18 +72,10 @@ class Nest:
         The same thread or task is not enough, because it may have passed its lock on, as with an ExitStack. So the
         `with` must be on the stack. An `async with` blocks only its task, and a plain one all coroutines of its thread.
         """
-        held = [(each, each._block) for each in _held.copy() if each._thread is self._thread]
-        if not held:
-            return []
-        frames = (frame for frame, _ in traceback.walk_stack(sys._getframe()))
-        if is_async:
-            frames = itertools.takewhile(_is_async, itertools.dropwhile(lambda frame: not _is_async(frame), frames))
-        stack = set(frames)
+        held = [(each, each._block) for each in _held.copy()
+                if (each._caller is self._caller if is_async else each._thread is self._thread)]
+        stack = {frame for frame, _ in traceback.walk_stack(sys._getframe())} if held else ()
         return [each for each, block in held if block and (block in stack or _is_coroutine(block) and not is_async)]
-
-
-def _is_async(frame: FrameType) -> bool:
-    return bool(frame.f_code.co_flags & ASYNC)
 
 
 def _is_coroutine(frame: FrameType) -> bool:

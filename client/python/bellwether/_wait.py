@@ -69,11 +69,8 @@ class LockWait(Wait):
         self._obstacle: str | None = None  # The text of the daemon, while the obstacle lasts.
         self._last_obstacle = ""
         self._first_hindered_at = math.inf
-        self._is_in_deadlock = False
 
     def ends_at(self) -> float:
-        if self._is_in_deadlock:
-            return self.since
         if self._obstacle is not None:
             return max(self.since + self.timeout, self._first_hindered_at + LATE_NEWS)
         return self.since + (max(self.timeout, LEAST_WAIT) if self.timeout else TRY_WAIT)
@@ -86,8 +83,6 @@ class LockWait(Wait):
             self._first_hindered_at = min(self._first_hindered_at, _platform.now())
         elif event in ("joined", "pending", "granted") or event == "lost" and reason == "limit":
             self._obstacle = None
-        elif event == "lost" and reason == "deadlock":
-            self._is_in_deadlock = True
 
     def pause_after(self, error: OSError) -> float:
         if isinstance(error, Limited):
@@ -95,8 +90,6 @@ class LockWait(Wait):
         return pause_after(error)
 
     def failure(self, error: OSError) -> Timeout:
-        if self._is_in_deadlock:
-            return _timeout(str(error), error)
         when = f"within {self.timeout:g} s" if self.timeout else "at this try"
         cause = str(error)
         if isinstance(error, TimeIsUp):  # The reason "held" outlasts its obstacle.

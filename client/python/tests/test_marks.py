@@ -38,6 +38,49 @@ class _Case(unittest.IsolatedAsyncioTestCase):
         return bellwether.lock(name, run_dir=self.node.run_dir)
 
 
+class LockCallTest(_Case):
+    def words_of(self, name):
+        """Without the tokens."""
+        with self.lock(name):
+            return [word.split(":")[0] for word in self.requests[-1][1]["Lock-Call"].split()]
+
+    def test_a_with_on_the_stack_is_blocked_also_through_context_managers_of_the_program(self):
+        @contextlib.contextmanager
+        def generated():
+            with self.lock("generated"):
+                yield
+
+        class Wrapped:
+            def __enter__(wrapper):
+                wrapper.held = self.lock("wrapped").__enter__()
+
+            def __exit__(wrapper, *error):
+                wrapper.held.__exit__(*error)
+
+        with self.lock("plain"), generated(), Wrapped():
+            self.assertEqual(self.words_of("inner"), ["blocks=plain", "blocks=generated", "blocks=wrapped", "endless"])
+
+    def test_a_lock_that_another_thread_could_leave_is_not_blocked(self):
+        with contextlib.ExitStack() as stack:
+            stack.enter_context(self.lock("stacked"))
+            stack.push(self.lock("by-hand").__enter__())
+            self.assertEqual(self.words_of("inner"), ["inside=stacked", "inside=by-hand", "endless"])
+
+    def test_a_task_does_not_block_the_with_around_its_loop(self):
+        async def take():
+            async with self.lock("own"), self.lock("inner"):
+                return self.requests[-1][1]["Lock-Call"]
+
+        with self.lock("around"):
+            self.assertRegex(asyncio.run(take()), r"^inside=around:\d+ blocks=own:\d+ endless$")
+
+    def test_only_the_innermost_32_locks_are_named(self):
+        with contextlib.ExitStack() as stack:
+            for number in range(34):
+                stack.enter_context(self.lock(f"n{number}"))
+            self.assertEqual(self.words_of("inner")[:-1], [f"inside=n{number}" for number in range(2, 34)])
+
+
 class InnerLockTest(_Case):
     def take(self, name):
         with self.lock(name):

@@ -150,7 +150,7 @@ TEST_P(ACircle, IsNotNeededToSeeWhoHoldsALockAndWhoWaits) {
     const std::vector calls{ask(other, "stock"), ask(host, "stock")};
     mesh.elapse(2s);
     EXPECT_THAT(mesh.election(1, "stock").waiting, testing::UnorderedElementsAre(name_of(host), name_of(other)));
-    EXPECT_THAT(words_for(host, "stock"), HasSubstr("by the process 70; "));
+    EXPECT_THAT(words_for(host, "stock"), HasSubstr("taken 2 s ago by the process 70; "));
     mesh.resign(calls[1]);
     mesh.elapse(2s);
     EXPECT_THAT(mesh.election(1, "stock").waiting, ElementsAre(name_of(other)));

@@ -121,7 +121,7 @@ TEST(StatusCodec, NodesAreShownByNameAndById) {
                          R"("withholding":[],"withholding_ids":[],"resuming":false,"lost_session_left_ms":0,)"
                          R"("lock":false,"lock_awaits_undrain":false,"unheard_leader":null,"unheard_leader_id":0,)"
                          R"("supporters":[],"supporters_ids":[],"without_leader_ms":null,)"
-                         R"("was_lock":false,"waiting":[],"holder_pid":0,"may_be_older":false})"))
+                         R"("was_lock":false,"waiting":[],"holder_pid":0,"held_for_ms":null,"may_be_older":false})"))
         << shown(status);
 }
 
