@@ -58,6 +58,7 @@ struct Waiting {
     std::string reason{};  // The word of a refusal for the present, or "clock" if the grants come too late.
     std::string cause{};  // The daemon's word, if the session stands: a reason of `pending` in docs/sessions.md.
     bool is_in_circle{};  // With the cause "held": the call may be in a deadlock. Log the text.
+    std::chrono::seconds wait_up_to{};  // As in Refused. Such an event repeats itself.
     friend bool operator==(const Waiting& a, const Waiting& b) { return a.text == b.text; }
 };
 
@@ -138,6 +139,8 @@ public:
     // and hands over if it leads and another host is eligible.
     void report(protocol::Condition condition);
 
+    // For `bellwether status`: the command of this session has long been stopped, as by SIGSTOP; 0: it goes on.
+    void report_stopped_command(std::uint32_t pid);
     // Asks for another priority from now on, which also ends Campaign::stands_back.
     void change_priority(protocol::Priority priority);
 
@@ -194,7 +197,10 @@ private:
     std::optional<SessionEvent> on(const Refused& refused);  // One that is not final.
     std::optional<SessionEvent> on(const protocol::Announcement& announcement) { return announcement; }
     std::optional<SessionEvent> on(const protocol::session::Pending& pending) {
-        return Waiting{.text = pending.text, .cause = pending.reason, .is_in_circle = pending.is_in_circle};
+        return Waiting{.text = pending.text,
+                       .cause = pending.reason,
+                       .is_in_circle = pending.is_in_circle,
+                       .wait_up_to = pending.wait_up_to};
     }
     std::optional<SessionEvent> on_late(const Granted& granted);
     SessionEvent end_for_good(const Refused& refused);

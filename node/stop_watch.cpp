@@ -2,8 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <string>
 #include <utility>
 
+#include <fmt/format.h>
 #include <spdlog/spdlog.h>
 
 namespace bellwether::node {
@@ -14,6 +16,13 @@ constexpr std::chrono::seconds leaving_allowance{5};  // Added to the time for t
 
 // After a signal has ended the grace. By then the leases have expired, unless they are long.
 constexpr std::chrono::seconds longest_without_handover{1};
+
+std::string outlook_of(const protocol::Trouble& work) {
+    using enum protocol::TroubleState;
+    if (work.state == kills_work) return fmt::format("; that work is told to end, and is killed in {} s", work.left_s);
+    if (work.state == awaits_step) return fmt::format("; that work is told to end, and has {} s for that", work.left_s);
+    return "; SIGTERM cuts that work short";
+}
 
 }  // namespace
 
@@ -39,8 +48,9 @@ void StopWatch::tell_of_wait(const protocol::SelfReport& report) {
     std::vector<protocol::Trouble> awaited = report.troubles;
     std::erase_if(awaited, [](const auto& each) { return each.code != "stop_waits" && each.code != "revoke_ignored"; });
     for (const protocol::Trouble& work : awaited) {
-        if (std::ranges::contains(awaited_, work)) continue;
-        spdlog::info("the stop waits, because {}; SIGTERM cuts that work short", work.text);
+        const auto is_same = [&](const auto& told) { return told.text == work.text && told.state == work.state; };
+        if (std::ranges::any_of(awaited_, is_same)) continue;
+        spdlog::info("the stop waits, because {}{}", work.text, outlook_of(work));
         supervisor_.tell("STATUS=The stop waits, because " + work.text);
     }
     awaited_ = std::move(awaited);

@@ -2,16 +2,21 @@
 
 const idOf = ({ id, at }) => id ?? at;
 
+// For a while after the choice of another election, the reader may still choose among the changes of the last one.
+const chosenChangeOf = ({ name }) => (chosen.changeOf === name ? chosen.change : undefined);
+
 // The one that the reader has chosen. Its id changes if it gains shards, or if a leader follows on a loss.
 // Without a choice, a live page shows the newest change, and a report the longest.
-function currentChange(drawing, { changes }) {
-  const { change: wanted } = chosen;
+function currentChange(drawing, election) {
+  const { changes } = election;
+  const wanted = chosenChangeOf(election);
   if (!wanted) return drawing.isLive ? changes.at(-1) : nearest(changes, ({ gap }) => -gap);
   return changes.find((each) => idOf(each) === idOf(wanted)) ??
     nearest(changes, ({ view }) => Math.abs(view.zero - wanted.view.zero));
 }
 
-const chooseChange = ({ changes }, change) => choose({ change, knownChanges: new Set(changes.map(idOf)) });
+const chooseChange = ({ name, changes }, change) =>
+  choose({ change, changeOf: name, knownChanges: new Set(changes.map(idOf)) });
 
 // For controls from which the change may be out of sight.
 function showChange(election, change) {
@@ -22,7 +27,7 @@ function showChange(election, change) {
 
 // The reader stays with the chosen change, but learns of those that have come since, and above all of a fault.
 function newerChange(election, current) {
-  if (!chosen.change) return null;
+  if (!chosenChangeOf(election)) return null;
   const { changes } = election;
   const newer = changes.slice(changes.findLastIndex((each) => chosen.knownChanges.has(idOf(each))) + 1)
     .filter((each) => each !== current);

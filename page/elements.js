@@ -30,13 +30,16 @@ function make(space, name, attributes, children) {
   return element;
 }
 
+const longestWholeWord = 24;
 const htmlSpace = 'http://www.w3.org/1999/xhtml';
 
-// A browser may break a line at any hyphen, so each word such as "api-1" or "--for" gets a box of its own.
+// A browser may break a line at any hyphen, so each word such as "api-1" or "--for" gets a box of its own. A box that is
+// wider than a phone would wrap inside itself, and scramble its sentence.
 function withWholeWords(child) {
   if (typeof child !== 'string') return child;
   return child.split(/((?<![^ ])[^ -]*-[^ ]*)/)
-    .map((part, index) => (index % 2 ? make(htmlSpace, 'span', { class: 'whole' }, [part]) : part));
+    .map((part, index) => (index % 2 && part.length <= longestWholeWord ?
+      make(htmlSpace, 'span', { class: 'whole' }, [part]) : part));
 }
 
 // An option holds only text, and a box would disturb the order of words in text of another direction.

@@ -49,8 +49,9 @@ function setRow({ status, metadata }, { name, owners: judged, missed }) {
       .map(({ value }, index) => metadataOf(index, value)));
   const shares = sharesOf(owners).map(ofHost);
   const summary = remark(stressed(judged, missed));
+  // A fold that went away for a moment would come back closed.
   return [name, amount(owners.length, 'shard'),
-    shares.length > 0 ? folded('shares', summary, shares) : summary];
+    shares.length > 0 || isWaking(status) ? folded('shares', summary, shares) : summary];
 }
 
 // What lacks a leader comes first, then a lock whose holder may hang, and what needs no leader last.

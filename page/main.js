@@ -2,8 +2,11 @@
 
 const report = JSON.parse(document.getElementById('drawing').textContent);  // Null on a live page.
 
-// By the reader. `knownChanges` has the ids of all changes at the time when `change` was chosen.
-const chosen = { election: undefined, range: undefined, change: undefined, knownChanges: undefined, job: undefined };
+// By the reader. `knownChanges` has the ids of all changes of the election `changeOf` when `change` was chosen.
+const chosen = {
+  election: undefined, range: undefined, change: undefined, changeOf: undefined, knownChanges: undefined,
+  job: undefined,
+};
 
 function choose(some) {
   Object.assign(chosen, some);

@@ -7,14 +7,20 @@
 function redraw(parts) {
   const controls = [...document.querySelectorAll('button, select, summary, [tabindex]')];
   const focused = controls.indexOf(document.activeElement);
+  const wasInView = focused >= 0 && isInView(controls[focused]);
   updateChildren(document.querySelector('main'), parts);
   fitToWidth();
   // If the control with the focus is gone, the next one gets it, or the keyboard would have to begin at the top again.
   if (focused < 0 || controls[focused].isConnected) return;
   for (const next of [...controls.slice(focused), ...controls.slice(0, focused).reverse()]) {
-    next.focus({ preventScroll: true });
+    next.focus({ preventScroll: !wasInView });
     if (next === document.activeElement) return;
   }
+}
+
+function isInView(element) {
+  const { top, bottom } = element.getBoundingClientRect();
+  return bottom > 0 && top < innerHeight;
 }
 
 // A plot can be drawn only when it has its place, and so its width. The warning that stays at the top has more lines on

@@ -22,6 +22,7 @@ function timelineOf(work, { events: told, has_older: hasOlder }, now, nodes) {
   const isOutage = (event) => (isOver(event) ? event.outage :
     (event.outage && !work.idle) || (work.lack && (event.outage || event === all.at(-1))));
   const untilOf = (event) => (!isOver(event) && isOutage(event) ? now : timeOf(event));
+  const isEnd = (event) => event === all.at(-1) && !isOver(event);
   const certain = events.filter((event) => isOver(event) || !work.doubtsLosses);
   return {
     name: work.name,
@@ -39,7 +40,7 @@ function timelineOf(work, { events: told, has_older: hasOlder }, now, nodes) {
     })),
     marks: certain.filter(({ fault }) => fault)
       .map((event) => ({ node: event.moves[0].previous, at: endOf(event), text: event.sentence })),
-    changes: certain.filter((each) => each.leader || each.outage || each.fault || isOutage(each))
+    changes: certain.filter((each) => each.leader || each.outage || each.fault || isOutage(each) || isEnd(each))
       .map((event) => changeOf(event, untilOf(event))),
   };
 }

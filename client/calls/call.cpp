@@ -103,7 +103,7 @@ std::expected<void, Error> Call::await_grant(Locked& locked, Seat::Handle& seat,
     if (seat) wait_.begin_again(now());
     for (Time stands_at = now();;) {
         if (seat && seat->refusal()) {
-            const auto& [reason, text] = *seat->refusal();
+            const auto& [reason, text, wait_up_to] = *seat->refusal();
             return std::unexpected{
                 error(reason == "deadlock" ? Error::Kind::timeout : Error::Kind::refused, reason, text)};
         }

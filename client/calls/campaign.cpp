@@ -94,6 +94,7 @@ std::expected<Campaign, Error> campaign_of_job(std::string_view name, std::chron
     if (options.zone != nullptr) once.utc_offset = options.zone->get_info(*once.time).offset;
     once.wait = std::chrono::floor<std::chrono::milliseconds>(
         client::clamped(options.timeout.value_or(client::default_wait_for_slot)));
+    once.has_default_wait = !options.timeout;
     once.again = options.again;
     once.makes_up = options.make_up;
     once.time_form = options.make_up ? protocol::session::TimeForm::planned : protocol::session::TimeForm::none;

@@ -33,6 +33,8 @@ void Wait::begin_again(Time now) {
 
 bool Wait::hear(Time now, const client::SessionEvent& event) {
     if (const auto* waiting = std::get_if<client::Waiting>(&event)) {
+        if (waiting->wait_up_to.count() != 0)
+            timeout_ = client::end_of_renewed_wait(since_, now, waiting->wait_up_to) - since_;
         waiting->cause.empty() ? hear_hindrance(*waiting) : hear_cause(now, *waiting);
         return true;
     }

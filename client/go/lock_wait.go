@@ -18,11 +18,8 @@ const (
 // A lockWait is the context in which a call waits for a lock. Its end moves with what the daemon says, because a short
 // timeout holds only while an obstacle stands. Only the goroutine of the call uses a lockWait.
 type lockWait struct {
-	context.Context
-	caller context.Context
-	cancel context.CancelFunc
-	timer  *time.Timer // Nil without a timeout.
-	nest   nest
+	timedWait
+	nest nest
 
 	since, timeout  time.Duration
 	obstacle        string // The text of the last one.
@@ -31,32 +28,16 @@ type lockWait struct {
 }
 
 func newLockWait(ctx context.Context, timeout time.Duration, hasTimeout bool) *lockWait {
-	w := &lockWait{caller: ctx, since: platform.Now(), timeout: longer(timeout, 0)}
-	w.Context, w.cancel = context.WithCancel(ctx)
+	w := &lockWait{timedWait: waitWithin(ctx), since: platform.Now(), timeout: longer(timeout, 0)}
 	if hasTimeout {
 		w.timer = time.AfterFunc(w.left(), w.cancel)
 	}
 	return w
 }
 
-// Err tells the timeout from a cancellation, because only the latter is a clean stop.
-func (w *lockWait) Err() error {
-	if err := w.caller.Err(); err != nil || w.Context.Err() == nil {
-		return err
-	}
-	return context.DeadlineExceeded
-}
-
 func (w *lockWait) isEndless() bool {
 	_, hasDeadline := w.caller.Deadline()
 	return w.timer == nil && !hasDeadline
-}
-
-func (w *lockWait) close() {
-	if w.timer != nil {
-		w.timer.Stop()
-	}
-	w.cancel()
 }
 
 func (w *lockWait) left() time.Duration { return w.length() - (platform.Now() - w.since) }

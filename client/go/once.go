@@ -48,15 +48,12 @@ func (e Election) MakeUpAgain(ctx context.Context, planned time.Time, per time.D
 func (e Election) call(
 	ctx context.Context, planned time.Time, per time.Duration, query url.Values, job Work,
 ) (ran bool, err error) {
-	if e.Timeout == 0 {
-		e.Timeout = time.Minute
-	}
 	_, offset := planned.Zone()
 	query.Set("once_per", strconv.FormatFloat(per.Seconds(), 'f', -1, 64))
 	query.Set("time", fmt.Sprint(planned.Unix()))
 	query.Set("utc_offset", fmt.Sprint(offset))
-	if e.Timeout > 0 {
-		query.Set("wait_ms", fmt.Sprint(e.Timeout.Milliseconds()))
+	if timeout := e.timeoutOf(query); timeout > 0 {
+		query.Set("wait_ms", fmt.Sprint(timeout.Milliseconds()))
 	}
 	s, grant, err := e.campaign(ctx, query)
 	if refused := new(RefusedError); errors.As(err, &refused) && refused.Reason == "done" {

@@ -144,6 +144,7 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
     auto& wish = std::get<session::Campaign>(read);
     wish.election = election;
     wish.is_inner = request.is_inner_lock;
+    if (wish.once) wish.once->has_default_wait = request.has_default_wait;
     auto lock_call = protocol::parse_lock_call(request.lock_call);
     if (!lock_call) return error(400, "bad_request", std::string{"Lock-Call"} + protocol::form_of_lock_call);
     wish.lock_call = *std::move(lock_call);

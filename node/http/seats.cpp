@@ -102,7 +102,8 @@ Seats::Actions Seats::hear(Time now, Place place, const session::FromNode& messa
     } else if (std::holds_alternative<session::Joined>(message)) {
         if (++joins_ == 1) pass_on(now, place, message);
     } else if (const auto* pending = std::get_if<session::Pending>(&message)) {
-        if (std::exchange(cause_, pending->text) != pending->text) pass_on(now, place, message);
+        const bool is_news = std::exchange(cause_, pending->text) != pending->text;
+        if (is_news || pending->wait_up_to.count() != 0) pass_on(now, place, message);
     } else if (const auto* granted = std::get_if<session::Granted>(&message)) {
         seat = {.token = granted->token, .overdue = seat.is_revoked ? seat.token : protocol::Token{}};
         cause_.clear();

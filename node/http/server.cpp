@@ -154,6 +154,7 @@ struct HttpServer::Callbacks {
                             .is_of_service = in_lower_case(http_header(connection, "Service")) == "1",
                             .stuck_after = in_lower_case(http_header(connection, "Stuck-After-Ms")),
                             .is_inner_lock = in_lower_case(http_header(connection, "Inner-Lock")) == "1",
+                            .has_default_wait = in_lower_case(http_header(connection, "Default-Wait")) == "1",
                             .lock_call = or_empty(http_header(connection, "Lock-Call")),
                             .body = exchange.body,
                             .connection = descriptor_of(connection),

@@ -36,6 +36,7 @@ struct HttpRequest {
     bool is_of_service{};  // It has the header `Service: 1`.
     std::string stuck_after{};  // The header Stuck-After-Ms, in lower case; empty if there is none.
     bool is_inner_lock{};  // It has the header `Inner-Lock: 1`.
+    bool has_default_wait{};  // It has the header `Default-Wait: 1`.
     std::string lock_call{};  // The header Lock-Call; empty if there is none.
     std::string body;
     int connection = -1;  // The descriptor, valid until the answer is returned.

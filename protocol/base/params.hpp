@@ -96,6 +96,7 @@ inline constexpr Duration max_hold = 24h;  // The longest `--for` of a step-down
 inline constexpr Duration max_pause = std::chrono::days{365};  // The longest `--for` of a pause.
 inline constexpr std::size_t max_pause_reason = 240;  // Bytes.
 inline constexpr Duration default_hold = 60s;
+inline constexpr Duration usual_grace_of_run = 5s;  // Without --grace. `run` does not tell the daemon of it.
 inline constexpr Duration max_grace = 1h;  // A longer one needs a handover_timeout in the file.
 // A supervisor may kill the daemon after 10 s, as Docker does, and the usual grace of `run` must fit in before that.
 inline constexpr Duration time_for_jobs_at_stop = 4s;

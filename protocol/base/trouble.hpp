@@ -4,7 +4,9 @@
 // of an election goes by it.
 
 #include <algorithm>
+#include <array>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,9 +15,26 @@
 
 namespace bellwether::protocol {
 
+// Chooses among the sentences and remedies of one code. A node takes a state that it does not know for `plain`.
+enum class TroubleState : std::uint8_t {
+    plain,
+    restart,  // Of a stop that waits: the work is told to end when the time is over.
+    kills_work,  // The work is told to end, and is killed when the time is over.
+    awaits_step,  // The work is told to end and cannot be killed. It loses its lease when the time is over.
+    command_stopped,  // Of a silent holder.
+};
+
+[[nodiscard]] inline std::string_view to_string(TroubleState state) {
+    constexpr std::array<std::string_view, 5> words{"plain", "restart", "kills_work", "awaits_step", "command_stopped"};
+    const auto place = static_cast<std::size_t>(state);
+    return words.at(place < words.size() ? place : 0);
+}
+
 struct Trouble {
     std::string code{};  // Of a finding. A node also shows one that it does not know.
     std::string text{};  // Follows a colon.
+    TroubleState state{};
+    std::uint32_t left_s{};  // Until that state ends.
 
     friend bool operator==(const Trouble&, const Trouble&) = default;
 };

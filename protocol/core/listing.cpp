@@ -53,7 +53,7 @@ std::vector<WorkerObstacle> obstacles_of(const Life& life, const Host& host, Tim
     }
     if (crashes >= too_many_crashes) all.push_back({WorkerFault::crashes});
     for (const Trouble& trouble : last.report.troubles)
-        all.push_back({WorkerFault::trouble, trouble.code, trouble.text});
+        all.push_back({WorkerFault::trouble, trouble.code, trouble.text, {}, trouble.state, trouble.left_s});
     return all;
 }
 

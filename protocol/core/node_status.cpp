@@ -171,14 +171,16 @@ bool is_shard_of_tried_set(const Election& election, const std::vector<WorkStatu
 // What the daemon has found, and what only this node knows of its processes. The first election stands for all.
 SelfReport Node::report() const {
     SelfReport all = host_.report;
-    const auto add = [&](const char* code, const std::string& words) {
-        if (!all.has(code) && all.troubles.size() < max_troubles) all.troubles.push_back({code, words});
+    const auto add = [&](const char* code, const std::string& words, TroubleState state = {}) {
+        if (!all.has(code) && all.troubles.size() < max_troubles) all.troubles.push_back({code, words, state});
     };
-    if (host_.stop.waits_for_job()) add("stop_waits", awaited_jobs());
+    if (host_.stop.waits_for_job() && all.troubles.size() < max_troubles) all.troubles.push_back(wait_of_stop());
     for (const Election* election : agenda_.shown_anew()) {
         const bool is_told = host_.stop.waits_for_job() && election->runs_job();  // By `stop_waits`.
         if (election->has_ignored_revoke() && !is_told) add("revoke_ignored", election->ignored_revoke_text());
         if (election->has_silent_holder()) add("holder_silent", election->holder_text());
+        if (const std::string stopped = election->stopped_command_text(); !stopped.empty())
+            add("holder_silent", stopped, TroubleState::command_stopped);
         if (election->keeps_service_from_its_name()) add("shard_name_taken", election->name().str());
     }
     if (const std::string& wait = lock_waits_->paused_wait(); !wait.empty()) add("inner_lock_waits", wait);

@@ -1,7 +1,9 @@
 // The stop of a daemon: it lets running work end, hands over what it leads, and then leaves. Numbers in brackets are
 // rules of docs/internals/rules.md.
 #include <algorithm>
+#include <chrono>
 #include <string>
+#include <utility>
 
 #include "protocol/base/wording.hpp"
 #include "protocol/core/node.hpp"
@@ -30,6 +32,19 @@ bool runs_job_or_older_lock(const Sessions& sessions, const DaemonStop& stop) {
 bool puts_stop_off(const Sessions& sessions, const DaemonStop& stop, const auto& elections) {
     return runs_job_or_older_lock(sessions, stop) ||
            (sessions.holds_lock() && sessions.holder()->granted_at <= stop.due_since() && has_waiting_call(elections));
+}
+
+// When a stop ends this job or lock by force, and how.
+std::pair<Time, TroubleState> fate_at_stop(const Holder& holder, const ElectionSettings& settings, const Host& host) {
+    const bool is_told = holder.stop_by != never;
+    const Time told_at = is_told ? holder.revoked_at : std::max(host.now, host.stop.jobs_until());
+    const Time stop_by = is_told ? holder.stop_by : told_at + time_to_stop(settings, holder.session.grace);
+    if (holder.session.kills) {
+        const Duration grace = holder.session.grace > 0s ? holder.session.grace : usual_grace_of_run;
+        return {std::min(told_at + grace, stop_by), TroubleState::kills_work};
+    }
+    return {settings.timeout_follows_grace ? std::max(stop_by, host.stop.waits_until()) : stop_by,
+            TroubleState::awaits_step};
 }
 
 }  // namespace
@@ -64,14 +79,28 @@ void Node::watch_stop() {
     if (stop.note_jobs(host_.now, runs_any_job(elections_))) host_.publish_within({});
 }
 
-// The jobs and locks for whose end the stop waits, in words for an operator.
-std::string Node::awaited_jobs() const {
+// The jobs and locks for whose end the stop waits, and what becomes of the last one, for an operator.
+Trouble Node::wait_of_stop() const {
+    const DaemonStop& stop = host_.stop;
+    const bool is_restart = stop.is_only_restart();
     std::vector<std::string> jobs;
+    std::pair<Time, TroubleState> last{host_.now, TroubleState::kills_work};
     for (const auto& [name, election] : elections_) {
-        if (host_.stop.is_put_off() ? puts_stop_off(election.sessions(), host_.stop, elections_) : election.runs_job())
-            jobs.push_back(election.job_text());
+        const bool is_awaited =
+            stop.is_put_off() ? puts_stop_off(election.sessions(), stop, elections_) : election.runs_job();
+        if (!is_awaited) continue;
+        const Holder& holder = *election.sessions().holder();
+        const bool names_process = !is_restart && !holder.session.kills && holder.session.pid != 0;
+        jobs.push_back(election.job_text() +
+                       (names_process ? " (process " + std::to_string(holder.session.pid) + ')' : ""));
+        last = std::max(last, fate_at_stop(holder, election.settings(), host_));
     }
-    return joined(jobs);
+    if (is_restart) last = {stop.waits_until(), TroubleState::restart};
+    const auto left = std::chrono::ceil<std::chrono::seconds>(std::max(last.first, host_.now) - host_.now);
+    return {.code = "stop_waits",
+            .text = joined(jobs),
+            .state = last.second,
+            .left_s = static_cast<std::uint32_t>(left.count())};
 }
 
 void Node::leave() {

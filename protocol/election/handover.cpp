@@ -78,6 +78,13 @@ bool Election::has_ignored_revoke() const {
 
 bool Election::has_silent_holder() const { return sessions_.has_living_holder() && sessions_.holder()->is_silent; }
 
+std::string Election::stopped_command_text() const {
+    const std::uint32_t pid = sessions_.has_living_holder() ? sessions_.holder()->stopped_command : 0;
+    return pid == 0 ? ""
+                    : "the process " + std::to_string(pid) + " that does the work of " + name_.str() + " on " +
+                          host_.setup.own().name;
+}
+
 std::string Election::holder_text() const {
     const std::uint32_t pid = sessions_.holder()->session.pid;
     return "the process" + (pid == 0 ? "" : " " + std::to_string(pid)) + " that leads " + name_.str() + " on " +

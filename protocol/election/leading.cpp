@@ -132,6 +132,18 @@ NodeId Election::preemptor() const {
     return has_to_wait ? nobody : best;
 }
 
+// The next try here may cost as much time as this one, so the next leader inherits a hold of ten times that. `run`
+// stands back by itself (25.8).
+bool Election::note_repeated_failure(Token token) {
+    if (!sessions_.note_repeated_failure(token)) return false;
+    const Holder* holder = sessions_.holder();
+    if (holder != nullptr && holder->token == token && holder->session.is_of_package) {
+        const Duration hold = std::min<Duration>(10 * (host_.now - holder->granted_at), max_handover_backoff);
+        hold_until_ = std::max(hold_until_, host_.now + hold);
+    }
+    return true;
+}
+
 // The other half of the bully rule (12.1): a node of higher priority takes over when it comes back.
 void Election::consider_preemption() {
     if (const NodeId best = preemptor(); best != nobody && others_.was_well_long(host_, best)) {

@@ -143,7 +143,7 @@ bool Election::has_heard_all() const {
 bool Election::is_shown_anew() const {
     const bool counts_down = hold_ms() > 0 || (is_leading() && others_.end_of_waits(host_.now) != never);
     return counts_down || tokens_.may_have_fallen(host_, others_) || has_ignored_revoke() || has_silent_holder() ||
-           keeps_service_from_its_name();
+           !stopped_command_text().empty() || keeps_service_from_its_name();
 }
 
 Time Election::deadline() const {

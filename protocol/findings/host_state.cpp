@@ -54,7 +54,7 @@ Remark state_of(const PeerStatus& node, const Status& status, const std::vector<
     if (!is_present(node, status))
         return {node.incarnation == Incarnation{} ? "never heard" : node.leaving ? "left" : "silent", Tone::bad};
     if (node.leaving) return {"leaves", Tone::risk};
-    if (node.draining) return {"drained", Tone::risk};
+    if (node.draining) return {elections_led_by(node.id, status).empty() ? "drained" : "draining", Tone::risk};
     if (node.unfit) return {"fails check", Tone::risk};
     if (node.voter && !node.votes) return {"starts", Tone::risk};
     if (node.voter || (status.is_worker && node.id == status.self)) return {"up"};
@@ -78,11 +78,16 @@ Remark hearing_of(const PeerStatus& node, const Status& status) {
     return missed.empty() ? Remark{"all others"} : Remark{"all but " + joined_in_full(missed), Tone::risk};
 }
 
-std::string work_led_by(NodeId node, const Status& status) {
+std::vector<ElectionName> elections_led_by(NodeId node, const Status& status) {
     std::vector<ElectionName> led;
     for (const ElectionStatus& election : status.elections) {
         if (election.leader == node) led.push_back(election.name);
     }
+    return led;
+}
+
+std::string work_led_by(NodeId node, const Status& status) {
+    std::vector<ElectionName> led = elections_led_by(node, status);
     // In "4 shards of orders and mail", both would seem to be sets.
     std::stable_partition(led.begin(), led.end(), [&](const auto& name) { return status.set_of(name) == nullptr; });
     return status.label_of(led);
@@ -122,14 +127,18 @@ std::string state_of_obstacle(std::string_view fault, const std::string& work) {
 Remark state_of_worker(const std::string& name, const Status& status) {
     std::string states;
     const auto add = [&](const std::string& state) { states += (states.empty() || state.empty() ? "" : ", ") + state; };
+    bool leads = false;
     for (const WorkerStatus& worker : status.workers.named) {
         if (worker.name != name) continue;
+        leads = !worker.leads.empty();
         if (worker.silent_for > Duration{}) add("silent");
         if (!worker.misses.empty()) add("misses " + joined(status.names_of(worker.misses)));
     }
     for (const WorkerObstacle& obstacle : status.workers.obstacles) {
         if (std::ranges::binary_search(obstacle.workers, name))
-            add(state_of_obstacle(to_string(obstacle.fault), obstacle.work));
+            add(leads && obstacle.fault == WorkerFault::drained
+                    ? "draining"
+                    : state_of_obstacle(to_string(obstacle.fault), obstacle.work));
     }
     return states.empty() ? Remark{"ok"} : Remark{states, Tone::risk};
 }

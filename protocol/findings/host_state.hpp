@@ -24,6 +24,7 @@ namespace bellwether::protocol {
 // The voters that it hears: "all others", "all but charlie".
 [[nodiscard]] Remark hearing_of(const PeerStatus& node, const Status& status);
 
+[[nodiscard]] std::vector<ElectionName> elections_led_by(NodeId node, const Status& status);
 // "default and 4 shards of orders"
 [[nodiscard]] std::string work_led_by(NodeId node, const Status& status);
 

@@ -85,6 +85,10 @@ std::optional<Finding> finding_about(const Status& status, const WorkerObstacle&
         case WorkerFault::no_majority:  // Another finding names the voters that they miss, or that are down.
         case WorkerFault::held_back: return std::nullopt;  // Another obstacle says why.
         case WorkerFault::drained:
+            for (const WorkerStatus& worker : status.workers.named) {
+                if (!worker.leads.empty() && std::ranges::binary_search(names, worker.name))
+                    return unfinished_drain(status, worker.name, worker.leads);
+            }
             return Finding{"drained", with_verb(names, "is", "are") + " drained",
                            "after the maintenance, run `bellwether undrain " + operand(names.front()) + "`" +
                                (names.size() == 1 ? "" : ", and the same for the others")};
@@ -112,7 +116,7 @@ std::optional<Finding> finding_about(const Status& status, const WorkerObstacle&
                            "then drop the old key"};
         case WorkerFault::trouble: break;
     }
-    return finding_of(the_workers(names), Trouble{obstacle.work, obstacle.detail});
+    return finding_of(the_workers(names), Trouble{obstacle.work, obstacle.detail, obstacle.state, obstacle.left_s});
 }
 
 // A single worker may vanish at any time, also the last one.

@@ -52,6 +52,8 @@ void look_at_own_name(Findings& found, const Status& status);
 void look_at_voters(Findings& found, const Status& status);
 void look_at_peers(Findings& found, const Status& status);
 void look_at_self(Findings& found, const Status& status);
+[[nodiscard]] Finding unfinished_drain(const Status& status, const std::string& host,
+                                       const std::vector<ElectionName>& led);
 
 // look_at_versions.cpp: peers that are too old. Call it last, because it corrects the findings that follow from that.
 void look_at_versions(Findings& found, const Status& status);

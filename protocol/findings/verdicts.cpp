@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "protocol/base/wording.hpp"
 #include "protocol/findings/forecast_words.hpp"
 #include "protocol/findings/host_state.hpp"
 #include "protocol/findings/losses.hpp"
@@ -101,7 +102,12 @@ void write_verdicts(MapWriter& map, const Status& status, const Summary& summary
     map.field("work", summary.work);
     map.field("voters", summary.hosts);
     const std::string doubt = why_no_consequences(status);
-    if (forecast != nullptr) write_remark(map, "forecast", verdict_of(status, *forecast));
+    if (forecast != nullptr) {
+        Remark verdict = verdict_of(status, *forecast);
+        if (verdict.tone == Tone::good && !summary.not_voting.empty())
+            verdict.text = "once " + joined(summary.not_voting) + " can vote, " + verdict.text;
+        write_remark(map, "forecast", verdict);
+    }
     map.field("doubt", forecast == nullptr ? "" : doubt);
     const Deaths deaths = forecast == nullptr || !doubt.empty() ? nullptr : &forecast->deaths;
     write_hosts(map, status, deaths);

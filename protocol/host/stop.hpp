@@ -25,6 +25,7 @@ public:
     [[nodiscard]] bool is_asked() const { return asked_at_ != never; }
     [[nodiscard]] bool is_put_off() const { return is_asked() && !has_begun(); }
     [[nodiscard]] bool has_begun() const { return began_at_ != never; }
+    [[nodiscard]] bool is_only_restart() const { return is_asked() && urgency_ == Urgency::none; }
     [[nodiscard]] bool ends_grace() const { return urgency_ == Urgency::ends_grace; }
     [[nodiscard]] Time asked_at() const { return asked_at_; }
     [[nodiscard]] Time due_since() const { return due_since_; }
@@ -33,6 +34,7 @@ public:
 
     // All waits end together, so they never add up (11.20).
     [[nodiscard]] Time waits_until() const { return waits_until_; }
+    [[nodiscard]] Time jobs_until() const { return jobs_until_; }
     [[nodiscard]] bool lets_jobs_run(Time now) const { return now < jobs_until_; }
     [[nodiscard]] bool awaits_steps(Time now) const { return has_begun() && now < waits_until_; }
     [[nodiscard]] bool grants_inner_locks(Time now) const { return awaits_steps(now) && urgency_ < Urgency::ends_jobs; }

@@ -29,9 +29,11 @@ Duration patience_of(const session::Once& once) {
     return std::min<milliseconds>({2s, milliseconds{once.per} / 4, once.wait.value_or(1s) / 2});
 }
 
-// A call starts its job before it gives up. The default wait of `run` and of the packages is a minute (11.21).
-Duration patience_at_restart(const session::Once& once) {
-    return std::min<std::chrono::milliseconds>(once.wait.value_or(1min), 1min) * 3 / 4;
+// A call starts its job before it gives up, and a frequent job goes on. Unless the call is apart, the restart may wait
+// for work that waits for this call. The default wait of `run` and of the packages is a minute (11.21).
+Duration patience_at_restart(const session::Once& once, bool is_apart) {
+    const std::chrono::milliseconds longest = is_apart ? std::max<Seconds>(once.per, 1min) : 1min;
+    return std::min(once.wait.value_or(1min), longest) * 3 / 4;
 }
 
 }  // namespace
@@ -132,7 +134,8 @@ void Jobs::join(SessionId id, SessionJoin wish) {
             .slot = Slot::at(once.time.value_or(now_.time_of_day), once.per, once.utc_offset.value_or(Seconds{})),
             .priority = wish.priority.value_or(Priority{max_priority}),
             .called_at = now_.steady,
-            .yields_until = now_.steady + patience_at_restart(once),
+            .yields_until = now_.steady + patience_at_restart(once, wish.is_apart),
+            .may_outlast_stop = wish.may_outlast_stop(),
             .command = once.command,
             .condition = wish.condition,
             .is_again = once.again || once.makes_up,

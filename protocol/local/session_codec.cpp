@@ -89,6 +89,7 @@ bool is_call(const ReceivedMap& map) { return map.has("once_per") || map.has("ag
 void write(MapWriter& map, const Once& once) {
     map.field(period_key(once), once.per.count());
     if (once.wait) map.field("wait_ms", once.wait->count());
+    if (once.has_default_wait) map.field("default_wait", true);
     if (once.command != 0) map.field("command", once.command);
     if (!once.obstacle.empty()) map.field("obstacle", once.obstacle);
     if (once.time) map.field("time", once.time->time_since_epoch().count());
@@ -125,6 +126,7 @@ std::string read(const ReceivedMap& map, Once& once) {
     if (!map.read("wait_ms", whole, std::numeric_limits<std::int64_t>::max()))
         return "wait_ms must be whole milliseconds";
     if (map.has("wait_ms")) once.wait = std::chrono::milliseconds{whole};
+    if (!map.read("default_wait", once.has_default_wait)) return "default_wait must be true or false";
     std::uint64_t digest = 0;
     if (!map.read("command", digest, UINT32_MAX)) return "command must be a digest of 32 bits";
     once.command = static_cast<std::uint32_t>(digest);
@@ -226,12 +228,16 @@ void write(MapWriter& map, const Alive& alive) {
     if (alive.priority) map.field("priority", *alive.priority);
     write_span(map, "stuck_after_ms", std::min<Duration>(alive.stuck_after, max_hold));
     write_end(map, alive.exit_status, alive.failure);
+    if (alive.stopped_command) map.field("stopped", *alive.stopped_command);
 }
 std::string read(const ReceivedMap& map, Alive& alive) {
     if (std::string wrong = read_span(map, "stuck_after_ms", alive.stuck_after); !wrong.empty()) return wrong;
     if (alive.stuck_after == max_hold) alive.stuck_after = Duration::max();  // The longest span stands for `never`.
     if (std::string wrong = read(map, alive.priority); !wrong.empty()) return wrong;
     if (std::string wrong = read_end(map, alive.exit_status, alive.failure); !wrong.empty()) return wrong;
+    std::uint64_t pid = 0;
+    if (!map.read("stopped", pid, max_pid)) return "stopped must be a pid, or 0";
+    if (map.has("stopped")) alive.stopped_command = static_cast<std::uint32_t>(pid);
     return map.read("started", alive.has_started) ? read(map, alive.condition) : "started must be true or false";
 }
 
@@ -360,14 +366,26 @@ bool read_all(const ReceivedMap& map, Revoke& revoke) {
            read_reason(map, revoke.reason) && read_time(map, "deadline_ns", revoke.deadline);
 }
 
+void write_wait_up_to(MapWriter& map, std::chrono::seconds span) {
+    if (span.count() != 0) map.field("wait_up_to_s", span.count());
+}
+bool read_wait_up_to(const ReceivedMap& map, std::chrono::seconds& span) {
+    std::int64_t seconds = 0;
+    const bool is_good = map.read("wait_up_to_s", seconds, jobs::max_period.count());
+    span = std::chrono::seconds{seconds};
+    return is_good;
+}
+
 constexpr std::string_view word_of(const Refused& /*message*/) { return "refused"; }
 void write(MapWriter& map, const Refused& refused) {
     map.field("reason", refused.reason);
     map.field("text", refused.text);
     map.field("final", is_final_refusal(refused.reason));
+    write_wait_up_to(map, refused.wait_up_to);
 }
 bool read_all(const ReceivedMap& map, Refused& refused) {
-    return map.read("reason", refused.reason) && map.read("text", refused.text);
+    return map.read("reason", refused.reason) && map.read("text", refused.text) &&
+           read_wait_up_to(map, refused.wait_up_to);
 }
 
 constexpr std::string_view word_of(const Pending& /*message*/) { return "pending"; }
@@ -375,10 +393,11 @@ void write(MapWriter& map, const Pending& pending) {
     map.field("reason", pending.reason);
     map.field("text", pending.text);
     if (pending.is_in_circle) map.field("circle", true);
+    write_wait_up_to(map, pending.wait_up_to);
 }
 bool read_all(const ReceivedMap& map, Pending& pending) {
     return map.read("reason", pending.reason) && map.read("text", pending.text) &&
-           map.read("circle", pending.is_in_circle);
+           map.read("circle", pending.is_in_circle) && read_wait_up_to(map, pending.wait_up_to);
 }
 
 constexpr std::string_view word_of(const Announcement& /*message*/) { return "announcement"; }

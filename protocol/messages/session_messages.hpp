@@ -42,6 +42,7 @@ struct Once {
     // interrupted or has no known end.
     bool makes_up{};
     TimeForm time_form{};  // With `makes_up`.
+    bool has_default_wait{};  // Its caller has set no `wait`, so it obeys `wait_up_to`.
     friend bool operator==(const Once&, const Once&) = default;
 };
 
@@ -110,6 +111,8 @@ struct Alive {
     Duration stuck_after{};
     std::optional<std::uint8_t> exit_status{};  // Its run has ended so. Parts may still act, so it keeps the token.
     Failure failure{};  // With exit_status.
+    // The pid of its command, which has long been stopped, as by SIGSTOP; 0: it goes on. Nothing: as before.
+    std::optional<std::uint32_t> stopped_command{};
     friend bool operator==(const Alive&, const Alive&) = default;
 };
 
@@ -199,6 +202,8 @@ struct Revoke {
 struct Refused {
     std::string reason{};
     std::string text{};
+    // The daemon is stopping. So the default wait of this call begins anew, but lasts at most so long in all.
+    std::chrono::seconds wait_up_to{};
     friend bool operator==(const Refused&, const Refused&) = default;
 };
 
@@ -207,6 +212,7 @@ struct Pending {
     std::string reason{};
     std::string text{};
     bool is_in_circle{};  // With `held`: the call may be in a deadlock, and should log the text at once.
+    std::chrono::seconds wait_up_to{};  // As in Refused.
     friend bool operator==(const Pending&, const Pending&) = default;
 };
 

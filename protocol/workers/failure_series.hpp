@@ -12,7 +12,10 @@ public:
     // A run that is shorter than `minute` is early. Only simulations have another minute than 60 s.
     explicit FailureSeries(Duration minute) : minute_{minute} {}
 
-    // Runs that were under way together, like the shards of one process, count as one.
+    // A failure counts however late it comes, as when each run waits for a firewall that drops its packets.
+    void add_failure(Time now, Time granted_at) { add(now, granted_at, Duration{}); }
+    // Another end counts only if it is early. Runs that were under way together, like the shards of one process, count
+    // as one.
     void add(Time now, Time granted_at, Duration ran) {
         if (is_forgotten(now)) interrupt();
         if (granted_at >= counted_at_ || ran >= minute_) {

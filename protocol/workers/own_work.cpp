@@ -63,10 +63,7 @@ void OwnWork::hear_alive(Time now, const Seat& seat, const SessionAlive& alive) 
     Work& work = works_.at(seat.work);
     if (alive.has_started) work.record.note_sign_of_life(now, seat.shard);
     if (work.failures.is_forgotten(now)) return;
-    if (work.record.age_of(now, seat.shard) >= work.record.early()) {
-        work.failures.interrupt();
-        work.unasked_ends.interrupt();
-    }
+    if (work.record.age_of(now, seat.shard) >= work.record.early()) work.unasked_ends.interrupt();
     if (seat.shards == 0 && !alive.exit_status && work.record.is_any_lasting(now))
         outages_.note(now, seat.work, work.failures.first(), work.failures.last());
 }
@@ -99,8 +96,11 @@ bool OwnWork::count_unasked_end(Time now, const Seat& seat) {
     // The slow start of a run that has lasted counts, too, so that an operator's restarts do not look early.
     const Duration tried = work.record.age_of(now, seat.shard);
     const Duration ran = tried < trial_ ? tried : now - seat.run.granted_at;
-    work.failures.add(now, seat.run.granted_at, ran);
-    work.last_counted = seat.run.token;
+    // A late hang-up forgives nothing, because the death of its process may be seen a moment later.
+    if (ran < work.record.early() || !seat.run.has_hung_up) {
+        work.failures.add(now, seat.run.granted_at, ran);
+        work.last_counted = seat.run.token;
+    }
     work.unasked_ends.add(now, seat.run.granted_at, ran);
     return work.unasked_ends.repeats(now);
 }
@@ -162,7 +162,7 @@ void OwnWork::judge(Time now, Seat& seat, const WorkEnd& end) {
     if (is_failure(ending)) {
         work.last_failure = end;
         work.last_counted = seat.run.token;
-        work.failures.add(now, seat.run.granted_at, ran);
+        work.failures.add_failure(now, seat.run.granted_at);
     } else if (ending != Ending::succeeded || (!seat.is_of_package && ran < trial_)) {
         ending = now < seat.run.spared_until ? Ending::interrupted : Ending::given_up;
     }

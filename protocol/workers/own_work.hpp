@@ -32,7 +32,7 @@ public:
     void expect_trial(Time now, const ElectionName& set);
     void hear_of(Time now, const std::vector<PastOutage>& outages, bool passes_them_on);
 
-    // The token of the last failed run, if this service has failed early twice in a row; otherwise 0.
+    // The token of the last failed run, if this service has failed twice in a row; otherwise 0.
     [[nodiscard]] Token repeated_failure(Time now, const ElectionName& service) const;
     // Names the work whose runs have failed and still keep their tokens; "" if there is none.
     [[nodiscard]] std::string resting_work(Time now, bool is_worker) const;

@@ -142,14 +142,34 @@ class WithoutLeader(PageCase):
         a.stop()
         page.until_says(".close h3", "no leader.*the daemon of a was told to stop")
         with self.subTest("while it is free"):
-            page.until_says(self.row("leaders", "cart"), "no candidate")
+            page.until_says(self.row("leaders", "cart"), "free")
             self.assertEqual(page.boxes(BAND), [])
         with self.subTest("after the next holder"):
             b.run(*lock, "true")
             until(lambda: not mesh.leaders("cart"), "the lock is free")
-            page.until_says(".close h3", "^b took over from a")
-            page.until_says(self.row("leaders", "cart"), "no candidate")
+            page.until_says(".close h3", "no leader.*through b has ended")
+            page.until_says(self.row("leaders", "cart"), "free")
             self.assertEqual(page.boxes(BAND), [])
+
+    def test_a_lock_shows_its_holder_its_age_and_who_waits(self):
+        page = self.page
+        a, b, c = self.mesh(http=True)
+        lock = "bellwether", "run", "--election", "cart", "--lock", "--", "sh", "-c", "echo begins; exec sleep 600"
+        a.spawn(*lock).until_says("begins")
+        b.spawn(*lock)
+        page.visit(c)
+        page.until_says(self.row("leaders", "cart"), r"a process on a\s+taken .* s ago[^]*waiting: b")
+
+    def test_the_end_of_a_paused_service_is_its_last_change(self):
+        page = self.page
+        a, _, c = self.mesh(http=True)
+        a.spawn("bellwether", "run", "--election", "mail", "--restart", "--", "sleep", 600).until_says("leading")
+        c.cli("pause", "mail")
+        page.visit(c)
+        page.choose("Election", "mail")
+        page.until_says(".close header", "2 of 2")
+        self.assertIn("paused", page.text(".close h3"))
+        self.assertEqual(page.boxes(BAND), [])
 
     def test_work_that_has_ended_keeps_its_failovers(self):
         page = self.page

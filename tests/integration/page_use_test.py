@@ -109,6 +109,47 @@ class Freeze(PageCase):
             peer.resume()
         page.until_says("h1", "; [abc] leads")
 
+    def test_the_shares_stay_open_and_keep_the_focus(self):
+        page = self.page
+        a, b, c = self.mesh(http=True, lease=3)
+        a.spawn("bellwether", "run", "--election", "orders", "--restart", "--shards", 2, "--", "sleep", 600)
+        page.visit(b)
+        page.until_says(".sets summary", "a has 2")
+        page.run(f"{element('.sets summary')}.focus()")
+        page.press("Enter", 13)
+        for host in b, a, c:
+            host.pause()
+        time.sleep(7)
+        b.resume()
+        page.until_says("h1", "cannot be judged yet")
+        for peer in a, c:
+            peer.resume()
+        page.until_says(".sets details[open]", "a: shards 0, 1")
+        self.assertTrue(page.run(f"document.activeElement === {element('.sets summary')}"))
+
+    def test_no_old_change_is_new_after_the_choice_of_another_election(self):
+        page = self.page
+        a, b, _ = self.mesh(http=True, lease=20)
+        b.run("bellwether", "run", "--election", "mail", "--", "true")
+        a.spawn("bellwether", "run", "--election", "mail", "--", "sleep", 600).until_says("leading")
+        page.visit(b)
+        page.choose("Election", "default")
+        page.until_says("main", 'Leaders of "default"')
+        b.pause()
+        page.until_says("h1", "does not answer")
+        page.choose("Election", "mail")
+        page.run(f"{element('.changes button')}.click()")
+        b.resume()
+        page.until_says("main", 'Leaders of "mail"')
+        self.assertEqual(page.boxes(".newer"), [])
+
+    def test_a_voter_that_cannot_vote_yet_is_a_condition_of_the_forecast(self):
+        a, _, c = self.mesh(http=True, lease=20)
+        self.page.visit(a)
+        c.kill()
+        c.start()
+        self.page.until_says("main > header", r"c cannot vote yet.\s+Once c can vote, the mesh survives")
+
 
 class Redraws(PageCase):
     def has_focus(self, selector):
@@ -156,6 +197,17 @@ class Redraws(PageCase):
         page.wait_for("!document.activeElement.ariaLabel?.startsWith('a leads')", 60 + PATIENCE)
         self.assertRegex(page.run("document.activeElement.ariaLabel ?? ''"), "^[ab] took over")
 
+    def test_on_a_phone_the_focus_stays_in_view_when_the_last_change_leaves_the_timeline(self):
+        page = self.page
+        a, = self.mesh("a", http=True)
+        page.look(PHONE, 400)
+        page.visit(a)
+        page.choose("Show the last", "minute")
+        page.middle_of(".frame")
+        page.run(f"{element('.frame')}.focus(); scrollBy(0, {element('.frame')}.getBoundingClientRect().top - 390)")
+        page.wait_for(f"!{element('.frame')}", 60 + PATIENCE)
+        self.assertTrue(page.is_on_screen(":focus"))
+
     def test_controls_stay_as_they_are_while_the_mesh_changes(self):
         page = self.page
         long_name = "a_service_with_a_name_that_is_so_long_that_its_table_must_scroll"
@@ -190,6 +242,16 @@ class Redraws(PageCase):
 
 
 class Phone(PageCase):
+    def test_a_name_that_wraps_keeps_its_place_in_the_sentence(self):
+        page = self.page
+        a, = self.mesh("a", http=True)
+        name = "nightly-export-of-the-orders-of-all-regions-to-the-warehouse"
+        a.cli("run", "--election", name, "--once-per", "1d", "--", "false", status=1)
+        page.look(PHONE, 600)
+        page.visit(a)
+        page.until_says(".findings", name)
+        self.assertEqual([box for box in page.boxes(".findings .whole") if box["height"] > 30], [])
+
     def test_tables_and_controls_fit(self):
         page = self.page
         a, b, _ = self.mesh("frankfurt-db-1 frankfurt-db-2 frankfurt-db-3", http=True)

@@ -51,7 +51,7 @@ class UnderSystemd(harness.TestCase):
         self.a, self.b, _ = mesh
         self.a.stop()
         shipped = (ROOT / "packaging/bellwetherd@.service").read_text()
-        settings = "\n".join(re.findall(r"(?m)^(?:Type|TimeoutStopSec|WatchdogSec|RestartKillSignal)=.*", shipped))
+        settings = "\n".join(re.findall(r"(?m)^(?:Type|TimeoutStopSec|WatchdogSec|RestartKillSignal|KillMode)=.*", shipped))
         self.systemd = Systemd(self.a, {"bellwetherd@.service": f"""[Service]
 {settings}
 ExecStart=/usr/bin/bellwetherd {self.a.file} --node %i --state-dir {mesh.folder}/state --run-dir {mesh.folder}/run
@@ -92,6 +92,33 @@ ExecStart=/usr/bin/bellwetherd {self.a.file} --node %i --state-dir {mesh.folder}
         self.assertEqual(job.wait(), 123, job.output())
         self.assertIn("cleans up", job.output())
 
+    def test_a_restart_and_a_stop_each_say_a_true_time_on_all_hosts(self):
+        def seconds_in(words):
+            def sentences():
+                found = [each["sentence"] for host in (self.a, self.b) for each in host.findings()]
+                return [each for each in found if words in each]
+            until(lambda: len(sentences()) == 2, f"both hosts say {words!r}")
+            times = [re.search(r"(?:(\d+) min )?(\d+) s", each).groups("0") for each in sentences()]
+            return [60 * int(minutes) + int(seconds) for minutes, seconds in times]
+
+        line = "bellwether run --election stock --lock --grace 20s -- sh -c \"trap '' TERM; echo begins; %s\""
+        holder = self.systemd.spawn(line % "sleep 15")
+        holder.until_says("begins")
+        told = time.monotonic()
+        self.systemd.ctl("restart", "--no-block", "bellwetherd@a")
+        for left in seconds_in("restarts when its work has ended"):
+            self.assertAlmostEqual(left, told + 300 - time.monotonic(), delta=3)
+        self.assertEqual(holder.wait(), 0)
+        self.systemd.ctl("start", "bellwetherd@a")
+        holder = self.systemd.spawn(line % "sleep 900")
+        holder.until_says("begins")
+        self.systemd.ctl("stop", "--no-block", "bellwetherd@a")
+        killed_at = [time.monotonic() + left for left in seconds_in("its work is told to end, and is killed in")]
+        holder.until_says("were killed")
+        for moment in killed_at:
+            self.assertAlmostEqual(moment, time.monotonic(), delta=3)
+        self.assertIn("whether that work is done", self.b.until_finding("grace_too_short")["remedy"])
+
     def test_the_printed_signal_ends_the_wait(self):
         job, restart = self.restart_beside(OBEYS)
         printed = re.search(r"`sudo (systemctl kill \S+)`", (ROOT / "docs/maintenance.md").read_text())[1]
@@ -118,6 +145,30 @@ class OnAVoter(harness.TestCase):
         self.assertIn("cleans up", job.output())
         self.assertIn('the stop waits, because the scheduled job "backup" runs', host.log())
         until(lambda: result_of_job(voter) == ["interrupted"], "the job counts as interrupted")
+
+    def test_a_stopped_command_is_named_keeps_its_lock_and_goes_on_by_the_remedy(self):
+        host, _, voter = self.hosts()
+        holder = host.spawn("bellwether", "run", "--election", "stock", "--lock", "--",
+                            "sh", "-c", "kill -STOP $$; echo goes on; sleep 600")
+        finding = voter.until_finding("holder_silent")
+        self.assertIn("kill -CONT", finding["remedy"])
+        holder.until_says("has been stopped for 10 s")
+        host.run("kill", "-CONT", re.search(r"the process (\d+)", finding["sentence"])[1])
+        holder.until_says("goes on")
+        until(lambda: "holder_silent" not in [each["code"] for each in voter.findings()], "the finding has ended")
+        self.assertTrue(host.leads("stock"))
+
+    def test_the_remedy_for_a_frozen_holder_lets_the_stop_end(self):
+        host, _, voter = self.hosts()
+        holder = begun(host, PYTHON, "-uc", ONLY_A_LOCK)
+        holder.send_signal(signal.SIGSTOP)
+        host.signal(signal.SIGTERM)
+        for code in "stop_waits", "holder_silent":
+            finding = voter.until_finding(code)
+            self.assertIn(f"process {holder.pid}", finding["sentence"])
+            self.assertIn("`kill -KILL`", finding["remedy"])
+        holder.kill()
+        host.until_exit(0)
 
     def test_a_stop_waits_for_the_last_step_of_a_package_and_grants_its_lock(self):
         host, other, _ = self.hosts()

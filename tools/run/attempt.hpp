@@ -93,6 +93,7 @@ private:
     std::optional<Outcome> refusal_;  // It came while the command ran.
     std::string leader_;  // To which it yields,
     protocol::Time yields_at_ = protocol::never;  // and when.
+    protocol::Time renewed_until_ = protocol::long_ago;  // The default wait of a job outlasts a daemon that stops.
     std::optional<int> leaves_for_;  // This signal.
     std::optional<Outcome> outcome_;
 };

@@ -64,6 +64,7 @@ public:
 
     [[nodiscard]] bool has_started() const { return began_.has_value(); }
     [[nodiscard]] bool has_shown_life() const { return first_sign_ != protocol::never; }
+    [[nodiscard]] bool is_long_stopped() const { return is_long_stopped_; }  // As by SIGSTOP, and not by Ctrl-Z.
     [[nodiscard]] protocol::Duration age() const;  // Since its start.
     // It was killed with its guardian, its lease is over, and the kernel has not ended all its processes yet.
     [[nodiscard]] bool lingers() const { return lingers_; }
@@ -98,6 +99,8 @@ private:
     bool is_stuck_{};
     protocol::Time complain_at_ = protocol::never;  // That it has not ended.
     protocol::Time resume_at_ = protocol::never;  // The terminal has stopped it.
+    protocol::Time long_stopped_at_ = protocol::never;
+    bool is_long_stopped_{};
     std::optional<End::Kind> abolished_;  // Why the guardian was. The end waits for the strays.
     std::string error_of_guardian_;
     bool lingers_{};

@@ -46,6 +46,7 @@ struct Report {
     enum class Kind : std::uint8_t {
         ready,  // `value` is the pid of the command, which waits for its token.
         stopped,  // The command was stopped by the signal `value`.
+        continued,
         alive,  // It has given its first sign of life.
         never_started,  // It has given no first sign of life within `value` ns.
         stuck,  // It has given no further one for `value` ns.

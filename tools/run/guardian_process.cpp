@@ -37,8 +37,8 @@ constexpr int wait_for_memory_ms = 10;
 // Without any other report, `run` would lead on while the command has ended, hangs, or never starts.
 bool is_mere_news(Report::Kind kind) {
     using Kind = Report::Kind;
-    return kind == Kind::alive || kind == Kind::in_doubt || kind == Kind::out_of_reach || kind == Kind::unwired ||
-           kind == Kind::hidden || kind == Kind::no_tripwire;
+    return kind == Kind::alive || kind == Kind::continued || kind == Kind::in_doubt || kind == Kind::out_of_reach ||
+           kind == Kind::unwired || kind == Kind::hidden || kind == Kind::no_tripwire;
 }
 
 // The one of the system, or that of a user.
@@ -248,15 +248,18 @@ void GuardianProcess::listen_to_the_command() {
 void GuardianProcess::look_at_children() {
     for (;;) {
         siginfo_t found{};
-        const int wanted = WEXITED | WSTOPPED | WNOHANG | WNOWAIT;
+        const int wanted = WEXITED | WSTOPPED | WCONTINUED | WNOHANG | WNOWAIT;
         if (::waitid(P_ALL, 0, &found, wanted) != 0 || found.si_pid == 0) return;
         const bool is_command = command_ && found.si_pid == command_->pid();
         // The command has not been reaped yet, so its pid still names its process group.
-        if (is_command && found.si_code != CLD_STOPPED) {
+        if (is_command && found.si_code != CLD_STOPPED && found.si_code != CLD_CONTINUED) {
             return let_the_others_finish(found.si_code == CLD_EXITED ? 0 : found.si_status);
         }
-        if (is_command) report(Report::Kind::stopped, found.si_status);
-        (void)::waitpid(found.si_pid, nullptr, WUNTRACED | WNOHANG);
+        if (is_command)
+            report(found.si_code == CLD_STOPPED ? Report::Kind::stopped : Report::Kind::continued, found.si_status);
+        // The command may have ended meanwhile, and must not be reaped here.
+        (void)::waitid(P_PID, static_cast<id_t>(found.si_pid), &found,
+                       WSTOPPED | WCONTINUED | WNOHANG | (is_command ? 0 : WEXITED));
     }
 }
 

@@ -80,6 +80,10 @@ void Seat::wait_only_if_last(bool was_told) {
     if (!plan_.is_alone || (plan_.again != Plan::Again::never && !was_told)) session_.never_wait();
 }
 
+void Seat::note_stopped_command(pid_t pid) {
+    if (std::exchange(stopped_command_, pid) != pid) session_.report_stopped_command(static_cast<std::uint32_t>(pid));
+}
+
 Outcome Seat::outcome_of(const client::Refused& refused) const {
     if (refused.reason == "done") return {.kind = Outcome::Kind::skipped, .text = plan_.is_quiet ? "" : refused.text};
     const bool is_undone =

@@ -39,6 +39,7 @@ public:
     void give_back();  // The command does not act with the token. The seat stays.
     void begin();  // The command has started.
     void note_sign_of_life();  // The daemon hears of the first one.
+    void note_stopped_command(pid_t pid);  // 0: it goes on. The daemon hears of each change.
     void note_kill(protocol::Duration grace) { session_.note_kill(grace); }  // Goes with the next of these words.
 
     // These end the seat. Only the first one counts.
@@ -59,6 +60,7 @@ private:
     client::Session session_;
     bool has_begun_{};
     bool has_shown_life_{};
+    pid_t stopped_command_{};
 };
 
 }  // namespace bellwether::run

@@ -11,9 +11,7 @@ function exitAsStuck(line) {
   } finally {
     // A worker may not call that, nor may a program under --permission, and an image may have no shell.
     process.kill(process.pid, 'SIGKILL');
-    // The first process of a container survives its own SIGKILL.
-    process.removeAllListeners('exit');
-    process.exit(STATUS_OF_STUCK);
+    process.abort(); // The first process of a container survives its own SIGKILL.
   }
 }
 

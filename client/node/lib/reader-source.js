@@ -247,6 +247,9 @@ async function exit({ name, why }) {
     setTimeout(resolve, LOOK_EVERY); // The pipe may be full.
   });
   process.kill(process.pid, 'SIGKILL');
+  // Node.js gives a thread no process.abort(), but V8 has one of its own.
+  require('node:v8').setFlagsFromString('--allow-natives-syntax');
+  new Function('%Abort(0)')();
 }
 
 // The answer to each message shows that the event loop of the program turns.

@@ -10,6 +10,7 @@ const LATE_NEWS = 200; // A host may hear so late that another host has released
 const LEAST_WAIT = 1000; // A free lock may need an election.
 const TRY_WAIT = 5000; // The same for a try-lock.
 const LONGEST_PAUSE = 2000;
+const DEFAULT_WAIT = 60000;
 
 // One wait of lead() or once(), through all its sessions.
 class Wait {
@@ -51,6 +52,19 @@ class Wait {
   // `cause` has ended the last session. If that `wasOpen` to the end, it is what the session has waited for.
   complaint(cause) {
     return `this process did not lead within ${this.timeout} ms${cause && `: ${cause}`}`;
+  }
+}
+
+// The wait of a job whose caller has set no timeout. It begins anew while the daemon says that it stops.
+class DefaultWait extends Wait {
+  constructor() {
+    super(DEFAULT_WAIT);
+  }
+
+  hear({ wait_up_to_s: longest }) {
+    if (!longest) return;
+    this.timeout = Math.max(DEFAULT_WAIT, Math.min(1000 * longest, Math.round(this.waited()) + DEFAULT_WAIT));
+    this.watch(this.onEnd);
   }
 }
 
@@ -97,4 +111,4 @@ class LockWait extends Wait {
   }
 }
 
-module.exports = { LockWait, Wait };
+module.exports = { DefaultWait, LockWait, Wait };

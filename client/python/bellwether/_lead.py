@@ -106,9 +106,9 @@ class Lead(Leadership):
         self._has_hung_up = threading.Event()
 
     def __bool__(self) -> bool:
-        """Always true, so that `with maybe_lead or nullcontext():` works."""
+        """`if lead(...):` would be true on every host."""
         if not self._pid:
-            _warn_once_of_missing_with()
+            raise TypeError("lead() leads only in a block: write `with bellwether.lead(...) as lead:`")
         return True
 
     def __enter__(self: Self) -> Self:
@@ -411,6 +411,7 @@ class Lead(Leadership):
         return session.decline((self._is_clean_stop or _is_told_to_stop(cause)) and session.reports_end)
 
     def _hear_as_candidate(self, session: Session, heard: dict[str, Any]) -> Offer | None:
+        self._wait.hear(heard)
         event = heard["event"]
         if event in ("granted", "extended"):
             return Offer(heard["token"], heard.get("nominal", False), *session.deadlines(heard))
@@ -457,12 +458,6 @@ class Lead(Leadership):
 
 def _is_told_to_stop(error: BaseException) -> bool:
     return isinstance(error, Stopped) or outcome_of(error) is CLEAN_STOP
-
-
-@functools.cache
-def _warn_once_of_missing_with() -> None:
-    log.warning("`if bellwether.lead(...):` is true on every host, and leads nothing: "
-                "write `with bellwether.lead(...) as lead:`")
 
 
 _connected: set[Lead] = set()

@@ -18,7 +18,7 @@ from bellwether._log import log
 from bellwether._node import Folder, Stopped
 from bellwether._outcome import CLEAN_STOP, Outcome, is_from_signal
 from bellwether._pace import pace_of
-from bellwether._work import check_result
+from bellwether._work import check_not_imported_by_pool, check_result
 
 
 def lead_service(election: str, work: Callable[[Lead], object], *, stop: threading.Event | None = None,
@@ -95,6 +95,7 @@ async def lead_service_async(election: str, work: Callable[[Lead], Awaitable[obj
 
 def _check_work(work: object) -> None:
     """A standby would otherwise show this mistake only at a failover."""
+    check_not_imported_by_pool()
     if not callable(work):
         raise TypeError(f"work must be a function that takes the leadership, not {work!r}")
 

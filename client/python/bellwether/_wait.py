@@ -18,6 +18,7 @@ LATE_NEWS = 0.2  # A host may hear so late that another host has released a lock
 LEAST_WAIT = 1.0  # A free lock may need an election.
 TRY_WAIT = 5.0  # The same for a try-lock.
 LONGEST_PAUSE = 2.0
+DEFAULT_WAIT = float("60")  # Of a job. No other number is this object, so a caller's own 60 can be told from it.
 
 
 class Limited(Setback):
@@ -42,6 +43,11 @@ class Wait:
 
     def ends_at(self) -> float:
         return self.since + self.timeout
+
+    def hear(self, heard: Mapping[str, Any]) -> None:
+        """Takes each line that arrives before the work begins."""
+        if longest := heard.get("wait_up_to_s"):  # The daemon stops, so the default wait begins anew.
+            self.timeout = max(DEFAULT_WAIT, min(longest, round(_platform.now() - self.since) + DEFAULT_WAIT))
 
     def seconds_left(self) -> float:
         return self.ends_at() - _platform.now()
@@ -76,7 +82,6 @@ class LockWait(Wait):
         return self.since + (max(self.timeout, LEAST_WAIT) if self.timeout else TRY_WAIT)
 
     def hear(self, heard: Mapping[str, Any]) -> None:
-        """Takes each line that arrives before the work begins."""
         event, reason = heard["event"], heard.get("reason")
         if event == "pending" and reason != "not_leading":
             self._obstacle = self._last_obstacle = heard["text"]

@@ -4,6 +4,7 @@ import asyncio
 import concurrent.futures
 import subprocess
 import sys
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -119,9 +120,31 @@ class LogTest(unittest.TestCase):
 import logging.config
 logging.config.dictConfig({"version": 1, "handlers": {"plain": {"class": "logging.StreamHandler"}},
                            "root": {"handlers": ["plain"]}})
-bool(bellwether.lead("jobs"))
+import asyncio
+async def block():
+    with bellwether.lock("stock", timeout=0):
+        pass
+asyncio.run(block())
 """) as process:
-                self.assertIn("is true on every host", process.communicate(timeout=PATIENCE)[0])
+                self.assertIn("blocks the running event loop", process.communicate(timeout=PATIENCE)[0])
+
+
+class MistakeTest(unittest.TestCase):
+    def test_a_leadership_without_a_block_is_no_condition(self):
+        with self.assertRaisesRegex(TypeError, "write `with bellwether.lead"):
+            bool(bellwether.lead("jobs"))
+
+    def test_a_service_that_a_pool_imports_names_the_missing_line(self):
+        with FakeNode() as node, tempfile.NamedTemporaryFile("w", suffix=".py") as file:
+            print("""
+import bellwether, concurrent.futures, multiprocessing
+def work(lead):
+    with concurrent.futures.ProcessPoolExecutor(1, multiprocessing.get_context("spawn")) as pool:
+        pool.submit(abs, -1).result()
+bellwether.lead_service("reports", work)""", file=file, flush=True)
+            with run(node, f"import runpy; runpy.run_path({file.name!r}, run_name='__main__')") as process:
+                node.grant()
+                self.assertIn('below `if __name__ == "__main__":`', process.communicate(timeout=PATIENCE)[0])
 
 
 if __name__ == "__main__":

@@ -8,6 +8,11 @@ import java.time.Duration;
 
 public class Nester {
     public static void main(String[] args) {
+        if (System.getenv("SHAPE").equals("job")) {
+            Election.named(System.getenv("ELECTION") + "_job").once(Duration.ofDays(1),
+                    job -> System.out.println("books"));
+            return;
+        }
         if (System.getenv("SHAPE").equals("pair")) {
             lock(System.getenv("OUTER"), outer -> takePair());
             return;

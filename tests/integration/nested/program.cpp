@@ -56,6 +56,8 @@ void take_pair(const Leadership& /*held*/) {
 }  // namespace
 
 int main() {
+    if (std::getenv("SHAPE") == std::string{"job"})
+        return bellwether::once(prefix + "job", 24h, [](auto& /*job*/) { say("books"); }) ? 0 : 1;
     if (std::getenv("SHAPE") == std::string{"pair"})
         return bellwether::lock(prefix + std::getenv("OUTER"), take_pair) ? 0 : 1;
     if (std::getenv("SHAPE") == std::string{"chain"}) {

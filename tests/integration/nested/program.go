@@ -67,7 +67,22 @@ func takePair(context.Context) {
 	}
 }
 
+func runJob() {
+	job := bellwether.Election{Name: os.Getenv("ELECTION") + "_job"}
+	_, err := job.Once(context.Background(), 24*time.Hour, func(context.Context, *bellwether.Leadership) error {
+		_, err := fmt.Println("books")
+		return err
+	})
+	if err != nil {
+		log.Fatal(err)
+	}
+}
+
 func main() {
+	if os.Getenv("SHAPE") == "job" {
+		runJob()
+		return
+	}
 	if os.Getenv("SHAPE") == "pair" {
 		lock(context.Background(), os.Getenv("OUTER"), takePair)
 		return

@@ -3,7 +3,7 @@
 
 const fs = require('node:fs');
 const { setTimeout: sleep } = require('node:timers/promises');
-const { lock } = require('bellwether-client');
+const { lock, once } = require('bellwether-client');
 
 const { ELECTION, SHAPE, OUTER, INNER, TIMEOUT } = process.env;
 
@@ -30,6 +30,7 @@ async function takePair() {
   await lock(`${ELECTION}_${INNER}`, () => console.log('books'), { timeout: TIMEOUT && 1000 * TIMEOUT });
 }
 
-if (SHAPE === 'pair') lock(`${ELECTION}_${OUTER}`, takePair);
+if (SHAPE === 'job') once(`${ELECTION}_job`, '1d', () => console.log('books'));
+else if (SHAPE === 'pair') lock(`${ELECTION}_${OUTER}`, takePair);
 else if (SHAPE === 'chain') visit(0);
 else [0, 1, 2, 3].forEach(serve);

@@ -53,6 +53,9 @@ def take_pair():
 
 
 def main():
+    if SHAPE == "job":
+        with bellwether.once(f"{ELECTION}_job", per="1d") as job:
+            return job and say("books")
     if SHAPE == "pair":
         return take_pair()
     if SHAPE == "chain":
@@ -98,6 +101,9 @@ async def take_pair_async():
 
 
 async def main_async():
+    if SHAPE == "job":
+        async with bellwether.once(f"{ELECTION}_job", per="1d") as job:
+            return job and say("books")
     if SHAPE == "pair":
         return await take_pair_async()
     await (visit_async(0) if SHAPE == "chain" else asyncio.gather(*map(serve_async, range(4))))

@@ -76,6 +76,31 @@ TEST_P(AServiceOfAPackage, IsNotMissedIfItsCallDoesNotSayThatItIsOne) {
 
 TEST_P(AServiceOfAPackage, LeavesAHostWhereItKeepsFailing) { EXPECT_TRUE(moves_after_two_failures(service)); }
 
+TEST_P(AServiceOfAPackage, LeavesAHostWhereItFailsSlowlyAndStaysAwayForTenMinutes) {
+    std::vector runs{begin(service), mesh.campaign(host, service), mesh.campaign(host, service)};
+    ProcessOptions worse = service;
+    worse.priority = 1;
+    // A worker outranks a voter of its priority, too.
+    const std::vector standbys{rival(worse), mesh.campaign(1, worse)};
+    for (const SessionId run : {runs[0], runs[1]}) {
+        mesh.elapse_until(acts(run));
+        mesh.elapse(2min);
+        mesh.resign(run, {.exit_status = 1});
+    }
+    mesh.elapse_without(acts(runs[2]), 9min);
+    EXPECT_TRUE(mesh.acts(standbys[0]) || mesh.acts(standbys[1]));
+    mesh.elapse_until(acts(runs[2]), 2min);
+}
+
+TEST_P(AServiceOfAPackage, StaysWhereItsFailuresAreMoreThanTenMinutesApart) {
+    std::vector runs{begin(service), mesh.campaign(host, service), mesh.campaign(host, service)};
+    rival(service);
+    mesh.resign(runs[0], {.exit_status = 1});
+    mesh.elapse(11min);
+    mesh.resign(runs[1], {.exit_status = 1});
+    mesh.elapse_until(acts(runs[2]), 1s);
+}
+
 TEST_P(AServiceOfAPackage, LeavesThatHostAlsoIfItsCallDoesNotSayThatItIsOne) {
     EXPECT_TRUE(moves_after_two_failures(one_off));
 }

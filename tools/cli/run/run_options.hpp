@@ -20,7 +20,7 @@ namespace bellwether::cli {
 
 struct RunOptions : ElectionOptions {
     std::optional<protocol::Duration> grace;
-    protocol::Duration usual_grace = std::chrono::seconds{5};  // If none is given. The daemon is not told of it.
+    protocol::Duration usual_grace = protocol::usual_grace_of_run;  // If none is given.
     std::optional<int> stop_signal;
     std::optional<protocol::Duration> stuck_after;
     std::optional<protocol::Duration> start_within;
