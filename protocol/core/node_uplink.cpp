@@ -115,9 +115,17 @@ std::size_t Node::sessions_without_shards() const {
     return static_cast<std::size_t>(std::ranges::count_if(host_.sessions, is_plain));
 }
 
+// 21.20. Busy workers move towards the multiples of the interval on the clock of the first voter, so that a voter wakes
+// once an interval and not once for each worker. The steps are small, because jitter makes that clock seem to jump.
 Duration Node::interval_of_worker() const {
-    if (uplink_->is_busy) return host_.interval();
-    return interval_of_waiting_worker(host_.params().heartbeat, host_.shortest_lease());
+    if (!uplink_->is_busy) return interval_of_waiting_worker(host_.params().heartbeat, host_.shortest_lease());
+    const Duration interval = host_.interval();
+    const Peer* voter = host_.liveness.find(host_.first_voter());
+    if (voter == nullptr) return interval;
+    const Duration step = interval / 8;
+    const Time last_on_its_clock = at_ns(voter->last.sent.value) + (published_at_ - voter->received_at);
+    const Duration late = (last_on_its_clock.time_since_epoch() + step) % interval - step;
+    return interval - std::clamp(late, Duration{}, step);
 }
 
 // Voters advise by the links of a worker, so they hear of a change soon. A voter that has left the list may still

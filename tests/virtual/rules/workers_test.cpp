@@ -1,8 +1,12 @@
 // docs/internals/rules.md 21.1 to 21.7: what a worker is, what it and the voters tell each other, and why its lease is
 // safe.
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <map>
+#include <random>
+#include <ranges>
 
 #include "tests/virtual/mesh/worker_mesh.hpp"
 
@@ -65,7 +69,7 @@ TEST(Workers, AnOldHeartbeatOfALifeChangesNothing) {
     EXPECT_TRUE(mesh.is_bound(1));
 }
 
-// --- 21.2, 21.3 ---
+// --- 21.2 ---
 
 TEST(Workers, AWorkerSpeaksEveryHeartbeatWhileItStandsAndElseTwiceALease) {
     WorkerMesh mesh;
@@ -78,6 +82,81 @@ TEST(Workers, AWorkerSpeaksEveryHeartbeatWhileItStandsAndElseTwiceALease) {
     EXPECT_EQ(mesh.letters<WorkerHeartbeat>(waiting.host, 1).size(), 20U);
     EXPECT_EQ(mesh.last<WorkerHeartbeat>(waiting.host, 1).links, (std::vector<NodeId>{{1}, {2}, {3}}));
 }
+
+// --- 21.20 ---
+
+// Four workers that lead an election each, and have started at scattered times.
+class BusyWorkers : public ::testing::Test {
+protected:
+    BusyWorkers() {
+        for (const std::string name : {"a", "b", "c", "d"}) {
+            workers.push_back(mesh.join(name, {.election = name}));
+            mesh.elapse(12ms);
+        }
+        mesh.elapse(2s);
+    }
+
+    // When each worker sends a heartbeat in the next ten seconds.
+    std::map<Id, std::vector<TrueTime>> beats() {
+        std::map<Id, std::vector<TrueTime>> times;
+        mesh.on_wire([&](Id from, Id to, Message& message) {
+            if (to == 3 && std::holds_alternative<WorkerHeartbeat>(message)) times[from].push_back(mesh.now());
+            return true;
+        });
+        mesh.elapse(10s);
+        mesh.on_wire({});
+        return times;
+    }
+
+    void expect_bursts(std::ptrdiff_t at_most = 201) {
+        std::vector<TrueTime> all;
+        for (const auto& [worker, times] : beats()) {
+            EXPECT_THAT(times.size(), testing::AllOf(testing::Ge(200U), testing::Le(203U)));
+            all.append_range(times);
+        }
+        std::ranges::sort(all);
+        const auto is_pause = [](TrueTime one, TrueTime next) { return next - one > 50ms / 8; };
+        EXPECT_LE(std::ranges::count(all | std::views::pairwise_transform(is_pause), true), at_most);
+        for (const Working& worker : workers) EXPECT_TRUE(mesh.acts(worker.session));
+    }
+
+    WorkerMesh mesh;
+    std::vector<Working> workers;
+};
+
+TEST_F(BusyWorkers, KeepPaceWithTheFirstVoter) { expect_bursts(); }
+
+TEST_F(BusyWorkers, KeepPaceWithTheNextVoterWhenTheFirstDies) {
+    mesh.kill(1);
+    mesh.elapse(2s);
+    expect_bursts();
+}
+
+TEST_F(BusyWorkers, KeepPaceThoughTheirClocksDiffer) {
+    mesh.run_clock_fast(workers[0].host, 2000);
+    mesh.run_clock_fast(workers[1].host, -2000);
+    mesh.run_clock_fast(1, 1000);
+    mesh.elapse(10s);
+    expect_bursts(/*at_most=*/230);  // A fast clock runs ahead of the pace, and its worker moves on to the next beat.
+}
+
+TEST_F(BusyWorkers, NeverSpeakLaterForJitterAndAtMostASeventhMoreOften) {
+    const Id worker = workers[0].host;
+    std::mt19937 random{7};
+    std::vector<TrueTime> times;
+    mesh.on_wire([&](Id from, Id to, Message& message) {
+        if (from != worker || to != 3 || !std::holds_alternative<WorkerHeartbeat>(message)) return true;
+        times.push_back(mesh.now());
+        mesh.delay(1, worker, random() % 40 * 1ms);
+        return true;
+    });
+    mesh.elapse_undisturbed(workers[0], 10s);
+    EXPECT_LE(std::ranges::max(times | std::views::pairwise_transform([](auto one, auto next) { return next - one; })),
+              50ms);
+    EXPECT_LE(times.size(), 200U * 8 / 7 + 1);
+}
+
+// --- 21.3 ---
 
 TEST(Workers, AVoterAnswersEachHeartbeatWithAnAckForThatLifeAlone) {
     WorkerMesh mesh;
