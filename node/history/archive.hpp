@@ -48,7 +48,8 @@ public:
     [[nodiscard]] std::vector<protocol::Account> last_accounts();
 
     // Accounts of this node. The log has them as sentences; those of shards a second later, one for each event.
-    void add(std::vector<protocol::Account> accounts);
+    // `locks` names those of their elections that are used as locks.
+    void add(std::vector<protocol::Account> accounts, const std::set<protocol::ElectionName>& locks = {});
 
     // A full history goes on growing until trim() is called.
     [[nodiscard]] bool is_full() const { return file_->is_full(); }
@@ -95,7 +96,8 @@ private:
     [[nodiscard]] std::vector<protocol::Change> one_change(protocol::Time now, const protocol::ElectionName& election,
                                                            protocol::Term term);
     [[nodiscard]] protocol::Frame timeline(protocol::Time now, const protocol::ElectionName& work);
-    void show(protocol::Time at);
+    [[nodiscard]] protocol::Time next_show() const;
+    void show();
     void show_losses(const std::vector<protocol::Change>& changes);
     void log_waiting();
     void show_shard_events();
@@ -117,12 +119,15 @@ private:
     std::vector<protocol::Recorder::Lost> lost_;
     std::vector<protocol::NodeId> reachable_;
 
-    bool is_out_of_date_ = true;  // What is shown.
+    enum class Unshown : std::uint8_t { nothing, releases_of_locks, changes };
+    Unshown unshown_ = Unshown::changes;
+    std::set<protocol::ElectionName> locks_;  // Of the accounts since the last tidy().
+    protocol::Time shown_at_ = protocol::long_ago;
+    int portions_shown_ = 0;  // What that has cost; 0: next to nothing.
     bool have_shards_moved_ = false;  // Since their events were shown.
     std::vector<protocol::Change> unlogged_;  // Of shards.
     std::vector<protocol::Change> unlogged_causes_;  // The same, if more is known now.
     std::size_t unsettled_ = 0;  // Accounts written since the last tidy().
-    protocol::Time show_from_ = protocol::long_ago;
     protocol::Time ask_at_ = protocol::never;
     protocol::Time give_up_at_ = protocol::never;
     protocol::Time asked_until_ = protocol::long_ago;  // The last questions were answered or given up then.

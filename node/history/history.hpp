@@ -89,6 +89,7 @@ private:
     protocol::LastTokens last_tokens_;
     protocol::LastCounts last_counts_;
     protocol::Recorder recorder_;
+    std::set<protocol::ElectionName> locks_;  // Announced in this turn.
     bool has_heard_majority_ = false;  // Before that, this node may not know of a name that is in use.
     std::atomic<bool> is_full_ = false;
     std::atomic<bool> is_trimming_ = false;

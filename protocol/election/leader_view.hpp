@@ -117,7 +117,7 @@ public:
     [[nodiscard]] std::optional<Announcement> next(const Context& context, const KnownLeader& leader, const Own& own,
                                                    Duration interval);
     void announce(const Context& context, Announcement said, std::uint16_t shards = 0, bool is_paused = false,
-                  const UnheardLeader& unheard = {});
+                  const UnheardLeader& unheard = {}, bool is_lock = false);
     [[nodiscard]] bool has_announced_leader() const { return announced_ && announced_->leader_id != nobody; }
     // Makes the announcement due in this step, even if nothing has changed.
     void repeat() { announced_at_ = long_ago; }

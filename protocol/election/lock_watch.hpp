@@ -1,4 +1,4 @@
-// What a node has seen of the use of an election as a lock. Only the status goes by it.
+// What a node has seen of the use of an election as a lock. No rule goes by it.
 #pragma once
 
 #include <algorithm>

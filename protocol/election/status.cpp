@@ -122,7 +122,7 @@ void Election::announce() {
         }
     }
     leader_view_.announce(context(), std::move(*said), service_.shards(), is_work_paused,
-                          known.node == nobody ? unheard_leader(host_, others_) : UnheardLeader{});
+                          known.node == nobody ? unheard_leader(host_, others_) : UnheardLeader{}, lock_.was_lock());
 }
 
 // The first thing that keeps this node from leading, as a sentence for people.

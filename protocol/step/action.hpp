@@ -40,6 +40,7 @@ struct Announce {
     // No leader is announced, but other voters support this node, and have voted up to this term. Likewise.
     NodeId unheard_leader{};
     Term term_of_supporters{};
+    bool is_lock{};  // It was last used as a lock. Likewise.
 };
 
 // Show no subscriber this deadline, the last one announced, from now on. The event Hidden follows, sooner or later.

@@ -2,15 +2,14 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <spdlog/sinks/ostream_sink.h>
 #include <spdlog/spdlog.h>
 
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
-#include <memory>
-#include <sstream>
 #include <string>
+
+#include "tests/support/captured_log.hpp"
 
 namespace bellwether::node {
 namespace {
@@ -19,27 +18,11 @@ using namespace std::chrono_literals;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
+using tests::CapturedLog;
 
 // As in the daemon, the logger exists before any thread. libspdlog would create it for the first thread that logs,
 // behind a guard that ThreadSanitizer cannot see.
 [[maybe_unused]] const spdlog::logger* const logger_of_all_tests = spdlog::default_logger_raw();
-
-// What is logged while it lives.
-class CapturedLog {
-public:
-    CapturedLog() : before_{spdlog::default_logger()} {
-        spdlog::set_default_logger(
-            std::make_shared<spdlog::logger>("test", std::make_shared<spdlog::sinks::ostream_sink_st>(text_)));
-    }
-    ~CapturedLog() { spdlog::set_default_logger(before_); }
-    CapturedLog(const CapturedLog&) = delete;
-    CapturedLog& operator=(const CapturedLog&) = delete;
-    [[nodiscard]] std::string text() const { return text_.str(); }
-
-private:
-    std::ostringstream text_;
-    std::shared_ptr<spdlog::logger> before_;
-};
 
 TEST(Refusals, AreCountedByKind) {
     Refusals refusals{"b_kind"};

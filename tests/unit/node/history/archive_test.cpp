@@ -7,6 +7,7 @@
 
 #include "node/os/clock.hpp"
 
+#include "tests/support/captured_log.hpp"
 #include "tests/support/temporary_directory.hpp"
 
 namespace bellwether::node {
@@ -136,6 +137,49 @@ TEST_F(AnArchive, ShowsALongHistoryAtMostTenTimesASecond) {
     EXPECT_EQ(alpha.shown.newest().at(0).cause, Cause::ended);
     (void)alpha.archive.keep_deadlines(now + 100ms);
     EXPECT_EQ(alpha.shown.newest().at(0).cause, Cause::drain);
+}
+
+Account release_of_lock(std::uint64_t term) {
+    return {.election = *protocol::ElectionName::parse("stock"),
+            .previous = second_node,
+            .previous_term = {term},
+            .leader = second_node,
+            .token = {1000 * (term + 1) + 1},
+            .unix_ms = time_of_day_ms(),
+            .cause = Cause::session_ended};
+}
+
+TEST_F(AnArchive, ShowsTheReleasesOfALockOnceASecondAndAnyOtherChangeAtOnce) {
+    const auto lock = release_of_lock(1).election;
+    alpha.archive.add({release_of_lock(1)}, {lock});
+    (void)alpha.archive.keep_deadlines(now);
+    alpha.archive.add({release_of_lock(2)}, {lock});
+    bravo.archive.add({release_of_lock(2)});
+    (void)ask(alpha, bravo);
+    EXPECT_EQ(alpha.archive.keep_deadlines(now + 999ms), now + 1s);
+    EXPECT_EQ(alpha.shown.newest().size(), 1U);
+    (void)alpha.archive.keep_deadlines(now + 1s);
+    EXPECT_EQ(alpha.shown.newest().size(), 2U);
+
+    alpha.archive.add({release_of_lock(3)}, {lock});
+    alpha.archive.add({account(Cause::session_ended)});
+    (void)alpha.archive.keep_deadlines(now + 1001ms);
+    EXPECT_EQ(alpha.shown.newest().size(), 4U);
+}
+
+TEST_F(AnArchive, LogsThatTheHolderOfALockHasDiedThoughItsReleaseWasNotShownYet) {
+    const auto lock = release_of_lock(1).election;
+    (void)alpha.archive.keep_deadlines(now);
+    alpha.archive.add({release_of_lock(1)}, {lock});
+    Account death = release_of_lock(1);
+    death.session_end = Cause::session_ended;
+    death.process_died = true;
+    bravo.archive.add({death}, {lock});
+
+    const tests::CapturedLog log;
+    (void)ask(alpha, bravo);
+    EXPECT_THAT(log.text(), testing::HasSubstr("stock: more is known about an earlier change"));
+    EXPECT_TRUE(alpha.shown.newest().at(0).process_died);
 }
 
 TEST_F(AnArchive, TellsALateAccountWithTheEarlierOnesHoweverManyCameBetween) {
