@@ -174,7 +174,8 @@ SelfReport Node::report() const {
     const auto add = [&](const char* code, const std::string& words, TroubleState state = {}) {
         if (!all.has(code) && all.troubles.size() < max_troubles) all.troubles.push_back({code, words, state});
     };
-    if (host_.stop.waits_for_job() && all.troubles.size() < max_troubles) all.troubles.push_back(wait_of_stop());
+    if (host_.stop.waits_for_job())
+        all.troubles.append_range(waits_of_stop() | std::views::take(max_troubles - all.troubles.size()));
     for (const Election* election : agenda_.shown_anew()) {
         const bool is_told = host_.stop.waits_for_job() && election->runs_job();  // By `stop_waits`.
         if (election->has_ignored_revoke() && !is_told) add("revoke_ignored", election->ignored_revoke_text());

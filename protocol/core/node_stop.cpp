@@ -2,6 +2,8 @@
 // rules of docs/internals/rules.md.
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <ranges>
 #include <string>
 #include <utility>
 
@@ -11,6 +13,8 @@
 namespace bellwether::protocol {
 
 namespace {
+
+constexpr std::size_t most_fates_told = max_troubles / 2;  // The rest is for other troubles.
 
 bool runs_any_job(const auto& elections) {
     return std::ranges::any_of(elections, [](const auto& entry) { return entry.second.runs_job(); });
@@ -79,28 +83,28 @@ void Node::watch_stop() {
     if (stop.note_jobs(host_.now, runs_any_job(elections_))) host_.publish_within({});
 }
 
-// The jobs and locks for whose end the stop waits, and what becomes of the last one, for an operator.
-Trouble Node::wait_of_stop() const {
+// The jobs and locks for whose end the stop waits, for an operator. Those with one fate stand together, the earliest
+// first.
+std::vector<Trouble> Node::waits_of_stop() const {
     const DaemonStop& stop = host_.stop;
     const bool is_restart = stop.is_only_restart();
-    std::vector<std::string> jobs;
-    std::pair<Time, TroubleState> last{host_.now, TroubleState::kills_work};
+    std::map<std::pair<std::chrono::seconds, TroubleState>, std::vector<std::string>> jobs;
     for (const auto& [name, election] : elections_) {
         const bool is_awaited =
             stop.is_put_off() ? puts_stop_off(election.sessions(), stop, elections_) : election.runs_job();
         if (!is_awaited) continue;
         const Holder& holder = *election.sessions().holder();
-        const bool names_process = !is_restart && !holder.session.kills && holder.session.pid != 0;
-        jobs.push_back(election.job_text() +
-                       (names_process ? " (process " + std::to_string(holder.session.pid) + ')' : ""));
-        last = std::max(last, fate_at_stop(holder, election.settings(), host_));
+        const auto [end, state] = is_restart ? std::pair{stop.waits_until(), TroubleState::restart}
+                                             : fate_at_stop(holder, election.settings(), host_);
+        const bool names_process = state == TroubleState::awaits_step && holder.session.pid != 0;
+        jobs[{std::chrono::ceil<std::chrono::seconds>(std::max(end, host_.now) - host_.now), state}].push_back(
+            election.job_text() + (names_process ? " (process " + std::to_string(holder.session.pid) + ')' : ""));
     }
-    if (is_restart) last = {stop.waits_until(), TroubleState::restart};
-    const auto left = std::chrono::ceil<std::chrono::seconds>(std::max(last.first, host_.now) - host_.now);
-    return {.code = "stop_waits",
-            .text = joined(jobs),
-            .state = last.second,
-            .left_s = static_cast<std::uint32_t>(left.count())};
+    std::vector<Trouble> waits;
+    for (const auto& [fate, texts] : jobs | std::views::take(most_fates_told)) {
+        waits.push_back({"stop_waits", joined(texts), fate.second, static_cast<std::uint32_t>(fate.first.count())});
+    }
+    return waits;
 }
 
 void Node::leave() {

@@ -80,9 +80,9 @@ bool Election::has_silent_holder() const { return sessions_.has_living_holder() 
 
 std::string Election::stopped_command_text() const {
     const std::uint32_t pid = sessions_.has_living_holder() ? sessions_.holder()->stopped_command : 0;
-    return pid == 0 ? ""
-                    : "the process " + std::to_string(pid) + " that does the work of " + name_.str() + " on " +
-                          host_.setup.own().name;
+    if (pid == 0) return "";
+    return "the process" + (pid == SessionAlive::unknown_pid ? "" : " " + std::to_string(pid)) +
+           " that does the work of " + name_.str() + " on " + host_.setup.own().name;
 }
 
 std::string Election::holder_text() const {

@@ -85,10 +85,6 @@ std::optional<Finding> finding_about(const Status& status, const WorkerObstacle&
         case WorkerFault::no_majority:  // Another finding names the voters that they miss, or that are down.
         case WorkerFault::held_back: return std::nullopt;  // Another obstacle says why.
         case WorkerFault::drained:
-            for (const WorkerStatus& worker : status.workers.named) {
-                if (!worker.leads.empty() && std::ranges::binary_search(names, worker.name))
-                    return unfinished_drain(status, worker.name, worker.leads);
-            }
             return Finding{"drained", with_verb(names, "is", "are") + " drained",
                            "after the maintenance, run `bellwether undrain " + operand(names.front()) + "`" +
                                (names.size() == 1 ? "" : ", and the same for the others")};
@@ -142,8 +138,13 @@ void look_at_loss_of_all(Findings& found, const Status& status) {
 
 void look_at_obstacles_of_workers(Findings& found, const Status& status) {
     look_at_loss_of_all(found, status);
-    for (const WorkerObstacle& obstacle : status.workers.obstacles) {
-        std::optional<Finding> finding = finding_about(status, obstacle);
+    for (WorkerObstacle obstacle : status.workers.obstacles) {
+        for (const WorkerStatus& worker : status.workers.named) {
+            const bool is_unfinished = obstacle.fault == WorkerFault::drained && !worker.leads.empty();
+            if (is_unfinished && std::erase(obstacle.workers, worker.name) > 0)
+                found.push_back(unfinished_drain(status, worker.name, worker.leads));
+        }
+        std::optional<Finding> finding = obstacle.workers.empty() ? std::nullopt : finding_about(status, obstacle);
         if (!finding) continue;
         if (finding->stops.empty()) finding->stops = stopped_by(status, obstacle);
         found.push_back(*std::move(finding));

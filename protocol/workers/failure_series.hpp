@@ -13,7 +13,10 @@ public:
     explicit FailureSeries(Duration minute) : minute_{minute} {}
 
     // A failure counts however late it comes, as when each run waits for a firewall that drops its packets.
-    void add_failure(Time now, Time granted_at) { add(now, granted_at, Duration{}); }
+    void add_failure(Time now, Time granted_at) {
+        add(now, granted_at, Duration{});
+        failed_at_ = now;
+    }
     // Another end counts only if it is early. Runs that were under way together, like the shards of one process, count
     // as one.
     void add(Time now, Time granted_at, Duration ran) {
@@ -26,6 +29,10 @@ public:
         last_ = now;
     }
     void interrupt() { early_in_a_row_ = 0; }  // A run has gone well.
+    // A run has lasted for a minute. That forgives all ends but failures.
+    void note_good_minute(Time now) {
+        if (now >= failed_at_ + 10 * minute_) interrupt();
+    }
 
     [[nodiscard]] bool repeats(Time now) const { return early_in_a_row_ >= 2 && !is_forgotten(now); }
     [[nodiscard]] bool is_forgotten(Time now) const { return now >= last_ + 10 * minute_; }
@@ -40,6 +47,7 @@ private:
     Time counted_at_ = long_ago;  // Not `last_`: if shards end in turn, each was under way at the last end.
     Time first_ = long_ago;
     Time last_ = long_ago;
+    Time failed_at_ = long_ago;
 };
 
 }  // namespace bellwether::protocol

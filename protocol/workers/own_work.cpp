@@ -63,7 +63,10 @@ void OwnWork::hear_alive(Time now, const Seat& seat, const SessionAlive& alive) 
     Work& work = works_.at(seat.work);
     if (alive.has_started) work.record.note_sign_of_life(now, seat.shard);
     if (work.failures.is_forgotten(now)) return;
-    if (work.record.age_of(now, seat.shard) >= work.record.early()) work.unasked_ends.interrupt();
+    if (work.record.age_of(now, seat.shard) >= work.record.early()) {
+        work.failures.note_good_minute(now);
+        work.unasked_ends.note_good_minute(now);
+    }
     if (seat.shards == 0 && !alive.exit_status && work.record.is_any_lasting(now))
         outages_.note(now, seat.work, work.failures.first(), work.failures.last());
 }

@@ -255,11 +255,12 @@ void GuardianProcess::look_at_children() {
         if (is_command && found.si_code != CLD_STOPPED && found.si_code != CLD_CONTINUED) {
             return let_the_others_finish(found.si_code == CLD_EXITED ? 0 : found.si_status);
         }
-        if (is_command)
-            report(found.si_code == CLD_STOPPED ? Report::Kind::stopped : Report::Kind::continued, found.si_status);
-        // The command may have ended meanwhile, and must not be reaped here.
-        (void)::waitid(P_PID, static_cast<id_t>(found.si_pid), &found,
+        // The command may have changed its state again. If it has ended, it must not be reaped here.
+        siginfo_t taken{};
+        (void)::waitid(P_PID, static_cast<id_t>(found.si_pid), &taken,
                        WSTOPPED | WCONTINUED | WNOHANG | (is_command ? 0 : WEXITED));
+        if (is_command && taken.si_pid != 0)
+            report(taken.si_code == CLD_STOPPED ? Report::Kind::stopped : Report::Kind::continued, taken.si_status);
     }
 }
 

@@ -209,6 +209,20 @@ TEST_P(EndsOfRuns, TheSecondEarlyHangUpInARowIsAFailure) {
     EXPECT_EQ(history.newest().cause, Cause::session_closed);
 }
 
+TEST_P(EndsOfRuns, AGoodMinuteForgivesAnEarlyHangUp) {
+    program.reports_end = false;
+    for (const Duration lasts : {Duration{1s}, Duration{2min}, Duration{1s}}) {
+        const SessionId session = lead_on(best);
+        mesh.elapse(lasts);
+        mesh.hang_up(session);
+    }
+    wait_on(second);
+    mesh.campaign(best, program);
+    mesh.elapse(3 * lease);
+    EXPECT_NE(standing(best), Standing::fails);
+    EXPECT_FALSE(mesh.election(best).keeps_failing);
+}
+
 TEST_P(EndsOfRuns, ARunCannotLastAfterItsHangUp) {
     const SessionId session = lead_on(best);
     mesh.elapse(8s);

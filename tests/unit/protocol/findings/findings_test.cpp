@@ -34,6 +34,7 @@ TEST(TheFindings, NameADrainOnceWithWhatItsHostKnows) {
     status.peers[0].draining = true;
     Status bravo = seen_mesh();
     bravo.name = "bravo";
+    bravo.self = status.peers[0].id;
     bravo.draining = bravo.stays_drained = true;
     const Findings found = findings(status, {&bravo});
     ASSERT_EQ(found.size(), 1U);

@@ -24,7 +24,7 @@ std::string verdicts_on(const Status& status) {
 TEST(TheVerdicts, MarkADrainedHostThatStillLeads) {
     Status status = seen_mesh();
     status.draining = true;
-    EXPECT_THAT(verdicts_on(status), HasSubstr(R"("state":{"text":"drained","tone":"risk"},"leads":"default")"));
+    EXPECT_THAT(verdicts_on(status), HasSubstr(R"("state":{"text":"draining","tone":"risk"},"leads":"default")"));
 }
 
 TEST(TheVerdicts, NameAServiceThatWaitsForItsNextTry) {

@@ -139,6 +139,7 @@ TEST(AGuardianInRealTime, PassesASignalOnUnlessWhoeverSentItHasSentItToAll) {
                 // The command has set its trap.
                 if (const auto report = await(guardian); !report || report->kind != Report::Kind::stopped) return false;
                 guardian.order(Order::Kind::resume);
+                if (await(guardian).value_or(Report{}).kind != Report::Kind::continued) return false;
                 if (sent_to_all) ::kill(guardian.pid(), SIGTERM);
                 guardian.order(Order::Kind::pass_on, SIGTERM);
                 if (sent_to_all && await(guardian).value_or(Report{}).kind != Report::Kind::in_doubt) return false;

@@ -242,7 +242,7 @@ TEST(ASummary, HasWhatANodeSaysOfItself) {
     Status status = seen_mesh();
     status.draining = true;
     status.clock_alarms = 2;
-    EXPECT_THAT(shown(status), HasSubstr("- alpha is drained\n"));
+    EXPECT_THAT(shown(status), HasSubstr("- the drain of alpha is not done:\n"));
     EXPECT_THAT(shown(status), HasSubstr("- a clock is wrong:\n  alpha has lost its lease 2 times"));
     status = seen_mesh();
     status.quarantine_left = 200ms;
