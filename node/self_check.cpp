@@ -122,9 +122,8 @@ std::string SelfCheck::why_no_start() {
     if (std::error_code ignored; !std::filesystem::is_regular_file(file_, ignored)) {
         return file_.string() + " is no file any more";
     }
-    const auto loaded = load(file_);
-    const auto* config = std::get_if<Config>(&loaded);
-    if (config == nullptr) return to_line(file_, std::get<ConfigErrors>(loaded).front());
+    const auto config = load(file_);
+    if (!config) return to_line(file_, config.error().front());
     if (const ConfigErrors errors = errors_on_this_host(*config); !errors.empty())
         return to_line(file_, errors.front());
     const NodeConfig* self = config->find(name_);
@@ -142,8 +141,7 @@ std::string SelfCheck::why_no_start() {
         changes_.emplace(std::vector{file_, secret_file_});
     }
     if (config->security.mode == SecurityMode::off) return "";
-    const auto keys = read_key_pair_of(*config, *self, ::geteuid());
-    return std::holds_alternative<std::string>(keys) ? std::get<std::string>(keys) : "";
+    return read_key_pair_of(*config, *self, ::geteuid()).error_or("");
 }
 
 }  // namespace bellwether::node

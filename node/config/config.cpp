@@ -160,18 +160,18 @@ std::optional<PortRange> ephemeral_ports() {
     return file >> range.first >> range.last ? std::optional{range} : std::nullopt;
 }
 
-std::variant<Config, ConfigErrors> parse(std::string_view text, const std::filesystem::path& file,
-                                         std::optional<PortRange> ephemeral, Keys keys) {
+std::expected<Config, ConfigErrors> parse(std::string_view text, const std::filesystem::path& file,
+                                          std::optional<PortRange> ephemeral, Keys keys) {
     const auto document = parse_document(text);
-    if (const auto* syntax_error = std::get_if<ConfigError>(&document)) {
-        return ConfigErrors{*syntax_error};
+    if (!document) {
+        return std::unexpected{ConfigErrors{document.error()}};
     }
     ConfigErrors errors;
-    Draft draft = read_sections(std::get<Table>(document), errors);
+    Draft draft = read_sections(*document, errors);
     check_rules(draft, keys, errors);
     if (!errors.empty()) {
         sort_by_place(errors);
-        return errors;
+        return std::unexpected{std::move(errors)};
     }
     Collisions collisions = collisions_in(draft);
     if (!draft.config.is_for_workers) {
@@ -186,10 +186,10 @@ std::variant<Config, ConfigErrors> parse(std::string_view text, const std::files
     return config;
 }
 
-std::variant<std::string, ConfigError> read_file(const std::filesystem::path& file) {
+std::expected<std::string, ConfigError> read_file(const std::filesystem::path& file) {
     const std::unique_ptr<std::FILE, int (*)(std::FILE*)> stream{std::fopen(file.c_str(), "rb"), &std::fclose};
     if (!stream) {
-        return error_of_system("cannot be opened: ", errno);
+        return std::unexpected{error_of_system("cannot be opened: ", errno)};
     }
     std::string text;
     std::array<char, 4096> block{};
@@ -198,23 +198,22 @@ std::variant<std::string, ConfigError> read_file(const std::filesystem::path& fi
         text.append(block.data(), got);
     }
     if (std::ferror(stream.get()) != 0) {
-        return error_of_system("cannot be read: ", errno);
+        return std::unexpected{error_of_system("cannot be read: ", errno)};
     }
     if (text.size() > max_file_bytes) {
-        return ConfigError{0, 0, "is larger than 4 MiB, too large for a configuration"};
+        return std::unexpected{ConfigError{0, 0, "is larger than 4 MiB, too large for a configuration"}};
     }
     return text;
 }
 
-std::variant<Config, ConfigErrors> load(const std::filesystem::path& file) {
+std::expected<Config, ConfigErrors> load(const std::filesystem::path& file) {
     const auto text = read_file(file);
-    if (const auto* unreadable = std::get_if<ConfigError>(&text)) {
-        return ConfigErrors{*unreadable};
+    if (!text) {
+        return std::unexpected{ConfigErrors{text.error()}};
     }
-    auto parsed = parse(std::get<std::string>(text), file);
-    auto* errors = std::get_if<ConfigErrors>(&parsed);
-    if (errors != nullptr && !has_usual_shape(std::get<std::string>(text))) {
-        errors->back().text += "; `bellwether init --hosts a,b,c` prints an example of a whole file";
+    auto parsed = parse(*text, file);
+    if (!parsed && !has_usual_shape(*text)) {
+        parsed.error().back().text += "; `bellwether init --hosts a,b,c` prints an example of a whole file";
     }
     return parsed;
 }

@@ -4,12 +4,12 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "node/config/config_error.hpp"
@@ -147,14 +147,14 @@ enum class Keys : std::uint8_t { needed, to_come };
 
 // Never throws, whatever the text contains. `file` is not read: errors name it, and relative paths start from its
 // folder.
-[[nodiscard]] std::variant<Config, ConfigErrors> parse(std::string_view text, const std::filesystem::path& file,
-                                                       std::optional<PortRange> ephemeral = ephemeral_ports(),
-                                                       Keys keys = Keys::needed);
+[[nodiscard]] std::expected<Config, ConfigErrors> parse(std::string_view text, const std::filesystem::path& file,
+                                                        std::optional<PortRange> ephemeral = ephemeral_ports(),
+                                                        Keys keys = Keys::needed);
 
 // The text of the file, or the reason why it cannot be read.
-[[nodiscard]] std::variant<std::string, ConfigError> read_file(const std::filesystem::path& file);
+[[nodiscard]] std::expected<std::string, ConfigError> read_file(const std::filesystem::path& file);
 
 // A file that cannot be read is one error without a place.
-[[nodiscard]] std::variant<Config, ConfigErrors> load(const std::filesystem::path& file);
+[[nodiscard]] std::expected<Config, ConfigErrors> load(const std::filesystem::path& file);
 
 }  // namespace bellwether::node

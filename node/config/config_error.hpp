@@ -3,6 +3,7 @@
 
 #include <compare>
 #include <cstddef>
+#include <expected>
 #include <filesystem>
 #include <optional>
 #include <span>
@@ -32,6 +33,11 @@ using ConfigErrors = std::vector<ConfigError>;
 struct Refusal {
     std::string why;
 };
+template <class T>
+using Parsed = std::expected<T, Refusal>;
+[[nodiscard]] inline std::unexpected<Refusal> refused(std::string why) {
+    return std::unexpected{Refusal{std::move(why)}};
+}
 
 void report(ConfigErrors& errors, Place place, std::string text);
 

@@ -184,16 +184,16 @@ std::string_view Value::type() const {
     return foreign == nullptr ? names.at(data.index()) : foreign->type;
 }
 
-std::variant<Table, ConfigError> parse_document(std::string_view text) {
+std::expected<Table, ConfigError> parse_document(std::string_view text) {
     if (auto too_deep = find_too_deep_key(text)) {
-        return std::move(*too_deep);
+        return std::unexpected{*std::move(too_deep)};
     }
     try {
         return convert_table(toml::parse(text));
     } catch (const toml::parse_error& error) {
         const Place place = place_of(error.source());
-        return ConfigError{place.line, place.column,
-                           "not TOML: " + explain_syntax_error(text, place, error.description())};
+        return std::unexpected{ConfigError{place.line, place.column,
+                                           "not TOML: " + explain_syntax_error(text, place, error.description())}};
     }
 }
 

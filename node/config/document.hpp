@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -45,6 +46,6 @@ struct Entry {
 
 // Never throws, whatever the text contains. Reports the first syntax error only, because the text behind it has no
 // clear meaning.
-[[nodiscard]] std::variant<Table, ConfigError> parse_document(std::string_view text);
+[[nodiscard]] std::expected<Table, ConfigError> parse_document(std::string_view text);
 
 }  // namespace bellwether::node

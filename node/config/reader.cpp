@@ -21,10 +21,9 @@ std::string with_unit(std::int64_t number, protocol::Duration usual, protocol::D
                       protocol::Duration most) {
     const bool is_ms = number > usual / std::chrono::milliseconds{1} / 32;
     const std::string text = std::to_string(number) + (is_ms ? "ms" : "s");
-    const auto parsed = parse_duration(text);
-    const auto* duration = std::get_if<protocol::Duration>(&parsed);
+    const auto duration = parse_duration(text);
     const bool has_no_clue = usual < least && least >= std::chrono::seconds{1};
-    if (duration == nullptr || *duration < least || *duration > most || has_no_clue) {
+    if (!duration || *duration < least || *duration > most || has_no_clue) {
         return "a duration from " + quote(to_text(least)) + " to " + quote(to_text(most)) +
                ", with one of the units ms, s, m, h and d";
     }
@@ -71,29 +70,29 @@ std::optional<Place> TableReader::parsed(std::string_view key, Target& into, Par
         return std::nullopt;
     }
     auto result = parse(*text);
-    if (const auto* refusal = std::get_if<Refusal>(&result)) {
-        report_at(value->place, key, quote(*text) + " " + refusal->why);
+    if (!result) {
+        report_at(value->place, key, quote(*text) + " " + result.error().why);
         return std::nullopt;
     }
-    into = std::get<0>(std::move(result));
+    into = *std::move(result);
     return value->place;
 }
 
 std::optional<Place> TableReader::text(std::string_view key, std::string& into, std::size_t max_size) {
-    return parsed(key, into, [&](const std::string& text) -> std::variant<std::string, Refusal> {
+    return parsed(key, into, [&](const std::string& text) -> Parsed<std::string> {
         if (text.size() > max_size || std::any_of(text.begin(), text.end(), is_control)) {
-            return Refusal{"must be at most " + std::to_string(max_size) + " bytes, none of them a control character"};
+            return refused("must be at most " + std::to_string(max_size) + " bytes, none of them a control character");
         }
         return text;
     });
 }
 
 std::optional<Place> TableReader::lines(std::string_view key, std::string& into, std::size_t max_size) {
-    return parsed(key, into, [&](const std::string& written) -> std::variant<std::string, Refusal> {
+    return parsed(key, into, [&](const std::string& written) -> Parsed<std::string> {
         const auto is_wrong = [](char c) { return is_control(c) && c != '\n' && c != '\t'; };
         if (written.size() > max_size || std::any_of(written.begin(), written.end(), is_wrong)) {
-            return Refusal{"must be at most " + std::to_string(max_size) +
-                           " bytes, without control characters other than line breaks and tabs"};
+            return refused("must be at most " + std::to_string(max_size) +
+                           " bytes, without control characters other than line breaks and tabs");
         }
         return written;
     });
@@ -116,9 +115,9 @@ std::optional<Place> TableReader::directory(std::string_view key, std::filesyste
 }
 
 std::optional<Place> TableReader::name(std::string_view key, std::string& into, std::size_t max_size) {
-    return parsed(key, into, [&](const std::string& text) -> std::variant<std::string, Refusal> {
+    return parsed(key, into, [&](const std::string& text) -> Parsed<std::string> {
         if (!is_name(text, max_size)) {
-            return Refusal{"must be 1 to " + std::to_string(max_size) + " of [a-zA-Z0-9_-]"};
+            return refused("must be 1 to " + std::to_string(max_size) + " of [a-zA-Z0-9_-]");
         }
         return text;
     });
@@ -168,11 +167,11 @@ std::optional<Place> TableReader::duration(std::string_view key, protocol::Durat
         return std::nullopt;
     }
     const auto parsed = parse_duration(*text);
-    if (const auto* refusal = std::get_if<Refusal>(&parsed)) {
-        report_at(value->place, key, quote(*text) + " " + refusal->why);
+    if (!parsed) {
+        report_at(value->place, key, quote(*text) + " " + parsed.error().why);
         return std::nullopt;
     }
-    const auto duration = std::get<protocol::Duration>(parsed);
+    const auto duration = *parsed;
     if (duration < least || duration > most) {
         report_at(value->place, key,
                   "must be from " + to_text(least) + " to " + to_text(most) + ", not " + to_text(duration));
@@ -220,11 +219,11 @@ std::optional<Place> TableReader::host_names(std::string_view key, std::vector<s
     const auto place = texts(key, names, 0, most_names);
     for (std::string& each : names) {
         auto result = parse_host_name(each);
-        if (const auto* refusal = std::get_if<Refusal>(&result)) {
-            report_at(*place, key, quote(each) + " " + refusal->why);
+        if (!result) {
+            report_at(*place, key, quote(each) + " " + result.error().why);
             return std::nullopt;
         }
-        each = std::get<std::string>(std::move(result));
+        each = *std::move(result);
     }
     if (place) into = std::move(names);
     return place;

@@ -115,11 +115,11 @@ std::optional<std::string> public_key_of(const SecretKey& secret) {
     return key.data();
 }
 
-std::variant<KeyPair, std::string> pair_or_sentence(const auto& require) {
+std::expected<KeyPair, std::string> pair_or_sentence(const auto& require) {
     try {
         return require();
     } catch (const std::runtime_error& refusal) {
-        return std::string{refusal.what()};
+        return std::unexpected{refusal.what()};
     }
 }
 
@@ -170,11 +170,11 @@ KeyPair require_key_pair_of(const Config& config, const NodeConfig& self, uid_t 
                     ": add it there, or put the secret of one that is there into the file"};
 }
 
-std::variant<KeyPair, std::string> read_key_pair(const std::filesystem::path& file, uid_t owner) {
+std::expected<KeyPair, std::string> read_key_pair(const std::filesystem::path& file, uid_t owner) {
     return pair_or_sentence([&] { return require_key_pair(file, owner); });
 }
 
-std::variant<KeyPair, std::string> read_key_pair_of(const Config& config, const NodeConfig& self, uid_t owner) {
+std::expected<KeyPair, std::string> read_key_pair_of(const Config& config, const NodeConfig& self, uid_t owner) {
     return pair_or_sentence([&] { return require_key_pair_of(config, self, owner); });
 }
 

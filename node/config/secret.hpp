@@ -6,10 +6,10 @@
 
 #include <array>
 #include <cstddef>
+#include <expected>
 #include <filesystem>
 #include <span>
 #include <string>
-#include <variant>
 
 #include "node/config/config.hpp"
 
@@ -51,8 +51,8 @@ struct KeyPair {
 [[nodiscard]] KeyPair require_key_pair_of(const Config& config, const NodeConfig& self, uid_t owner);
 
 // For callers that go on without the key: these two return the sentence instead of throwing it.
-[[nodiscard]] std::variant<KeyPair, std::string> read_key_pair(const std::filesystem::path& file, uid_t owner);
-[[nodiscard]] std::variant<KeyPair, std::string> read_key_pair_of(const Config& config, const NodeConfig& self,
-                                                                  uid_t owner);
+[[nodiscard]] std::expected<KeyPair, std::string> read_key_pair(const std::filesystem::path& file, uid_t owner);
+[[nodiscard]] std::expected<KeyPair, std::string> read_key_pair_of(const Config& config, const NodeConfig& self,
+                                                                   uid_t owner);
 
 }  // namespace bellwether::node

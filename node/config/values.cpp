@@ -98,7 +98,7 @@ struct DurationPart {
 
 }  // namespace
 
-std::variant<protocol::Duration, Refusal> parse_duration(std::string_view text) {
+Parsed<protocol::Duration> parse_duration(std::string_view text) {
     constexpr std::int64_t most = std::numeric_limits<std::int64_t>::max();
     if (text == "0") return protocol::Duration{};
     std::int64_t sum = 0;
@@ -107,15 +107,15 @@ std::variant<protocol::Duration, Refusal> parse_duration(std::string_view text) 
     do {
         const DurationPart part = DurationPart::take_from(rest);
         if (part.has_number() && part.unit.empty() && rest.empty()) {
-            if (unit_before != most) return Refusal{"has no unit after its last number, as in \"1m30s\""};
-            return Refusal{"has no unit: write \"" + std::string{text} + "ms\" or \"" + std::string{text} + "s\""};
+            if (unit_before != most) return refused("has no unit after its last number, as in \"1m30s\"");
+            return refused("has no unit: write \"" + std::string{text} + "ms\" or \"" + std::string{text} + "s\"");
         }
         const auto unit = ns_of_unit(part.unit);
         if (!part.has_number() || !unit || *unit >= unit_before) {
-            return Refusal{R"(is not a duration such as "50ms", "1.5s" or "1m30s" (ns, us, ms, s, m, h, d, w))"};
+            return refused(R"(is not a duration such as "50ms", "1.5s" or "1m30s" (ns, us, ms, s, m, h, d, w))");
         }
         const auto ns = part.ns(*unit, most - sum);
-        if (!ns) return Refusal{std::string{too_long_a_duration}};
+        if (!ns) return refused(std::string{too_long_a_duration});
         sum += *ns;
         unit_before = *unit;
     } while (!rest.empty());
@@ -124,9 +124,8 @@ std::variant<protocol::Duration, Refusal> parse_duration(std::string_view text) 
 
 std::optional<std::chrono::seconds> parse_period(std::string_view text) {
     const bool has_unit = text.find_first_not_of(decimal_digits) != std::string_view::npos;
-    const auto parsed = parse_duration(std::string{text} + (has_unit ? "" : "s"));
-    const auto* duration = std::get_if<protocol::Duration>(&parsed);
-    if (duration == nullptr) return std::nullopt;
+    const auto duration = parse_duration(std::string{text} + (has_unit ? "" : "s"));
+    if (!duration) return std::nullopt;
     const auto period = std::chrono::floor<std::chrono::seconds>(*duration);
     return period == *duration && protocol::jobs::is_period(period) ? std::optional{period} : std::nullopt;
 }
@@ -200,26 +199,26 @@ std::optional<std::string> parse_host_or_wildcard(std::string_view text) {
     return text == "*" ? std::optional<std::string>{"0.0.0.0"} : parse_host(text);
 }
 
-std::variant<Endpoint, Refusal> parse_endpoint_or_wildcard(std::string_view text) {
+Parsed<Endpoint> parse_endpoint_or_wildcard(std::string_view text) {
     if (!text.starts_with(scheme)) {
-        return Refusal{"does not begin with tcp://, as in \"tcp://10.0.0.1:7101\""};
+        return refused("does not begin with tcp://, as in \"tcp://10.0.0.1:7101\"");
     }
     const std::string_view address = text.substr(scheme.size());
     const std::size_t colon = address.rfind(':');
     if (colon == std::string_view::npos || address.ends_with(']')) {
-        return Refusal{"has no port, as in \"tcp://10.0.0.1:7101\""};
+        return refused("has no port, as in \"tcp://10.0.0.1:7101\"");
     }
     const std::string_view port_text = address.substr(colon + 1);
     if (const std::size_t slash = port_text.find('/'); slash != std::string_view::npos) {
-        return Refusal{"continues after the port: remove " + quote(port_text.substr(slash))};
+        return refused("continues after the port: remove " + quote(port_text.substr(slash)));
     }
     auto host = parse_host_or_wildcard(address.substr(0, colon));
     if (!host) {
-        return Refusal{"has no IPv4 address, IPv6 address in brackets or host name before the port"};
+        return refused("has no IPv4 address, IPv6 address in brackets or host name before the port");
     }
     const auto port = parse_port(port_text);
     if (!port) {
-        return Refusal{"needs a port from 1 to 65535"};
+        return refused("needs a port from 1 to 65535");
     }
     return Endpoint{std::move(*host), *port};
 }
@@ -230,61 +229,59 @@ std::string Endpoint::str() const {
     return std::string{scheme} + (is_ipv6() ? "[" + host + "]" : host) + ":" + std::to_string(port);
 }
 
-std::variant<Endpoint, Refusal> parse_endpoint(std::string_view text) {
+Parsed<Endpoint> parse_endpoint(std::string_view text) {
     auto endpoint = parse_endpoint_or_wildcard(text);
-    if (const auto* good = std::get_if<Endpoint>(&endpoint); good != nullptr && is_wildcard(good->host)) {
-        return Refusal{"is not an address to connect to: write the one that peers use, and add bind = \"0.0.0.0\""};
+    if (endpoint && is_wildcard(endpoint->host)) {
+        return refused("is not an address to connect to: write the one that peers use, and add bind = \"0.0.0.0\"");
     }
     return endpoint;
 }
 
-std::variant<std::optional<Endpoint>, Refusal> parse_local_endpoint(std::string_view text) {
+Parsed<std::optional<Endpoint>> parse_local_endpoint(std::string_view text) {
     if (text.empty()) return std::nullopt;
     auto endpoint = parse_endpoint_or_wildcard(text);
-    if (auto* refusal = std::get_if<Refusal>(&endpoint)) return std::move(*refusal);
-    if (!is_loopback(std::get<Endpoint>(endpoint).host)) {
-        return Refusal{"is not loopback: this topic is for programs of the same host, as in \"tcp://127.0.0.1:7199\""};
+    if (endpoint && !is_loopback(endpoint->host)) {
+        return refused("is not loopback: this topic is for programs of the same host, as in \"tcp://127.0.0.1:7199\"");
     }
-    return std::get<Endpoint>(std::move(endpoint));
-}
-
-std::variant<Endpoint, Refusal> parse_http(std::string_view text) {
-    auto endpoint = parse_bind(text);
-    const auto* good = std::get_if<Endpoint>(&endpoint);
-    if (good == nullptr) {
-        const auto written = parse_port(text.substr(text.rfind(':') + 1));
-        const std::string port = written && *written < 65535 ? std::to_string(*written) : "7180";
-        return Refusal{"is not an IP address with a port from 1 to 65534: write \"127.0.0.1:" + port +
-                       "\" for this host only, or \"0.0.0.0:" + port + "\" for all"};
-    }
-    if (good->port == 0) return Refusal{"has no port, as in \"127.0.0.1:7180\""};
     return endpoint;
 }
 
-std::variant<Endpoint, Refusal> parse_bind(std::string_view text) {
+Parsed<Endpoint> parse_http(std::string_view text) {
+    auto endpoint = parse_bind(text);
+    if (!endpoint) {
+        const auto written = parse_port(text.substr(text.rfind(':') + 1));
+        const std::string port = written && *written < 65535 ? std::to_string(*written) : "7180";
+        return refused("is not an IP address with a port from 1 to 65534: write \"127.0.0.1:" + port +
+                       "\" for this host only, or \"0.0.0.0:" + port + "\" for all");
+    }
+    if (endpoint->port == 0) return refused("has no port, as in \"127.0.0.1:7180\"");
+    return endpoint;
+}
+
+Parsed<Endpoint> parse_bind(std::string_view text) {
     if (auto address = canonical(AF_INET6, text)) {
         return Endpoint{std::move(*address), 0};
     }
     const std::size_t colon = text.ends_with(']') ? std::string_view::npos : text.rfind(':');
     const auto host = parse_host(text.substr(0, colon));
     if (!host || !is_address(*host)) {
-        return Refusal{"is not an address to listen on, such as \"0.0.0.0\", \"[::]\" or \"0.0.0.0:7101\""};
+        return refused("is not an address to listen on, such as \"0.0.0.0\", \"[::]\" or \"0.0.0.0:7101\"");
     }
     if (colon == std::string_view::npos) {
         return Endpoint{*host, 0};
     }
     const auto port = parse_port(text.substr(colon + 1));
     if (!port || *port == 65535) {
-        return Refusal{"needs a port from 1 to 65534"};
+        return refused("needs a port from 1 to 65534");
     }
     return Endpoint{*host, *port};
 }
 
-std::variant<std::string, Refusal> parse_host_name(std::string_view text) {
+Parsed<std::string> parse_host_name(std::string_view text) {
     if (text == "*") return std::string{text};
     if (text.ends_with('.')) text.remove_suffix(1);
     if (auto host = parse_host(text)) return std::move(*host);
-    return Refusal{"is not a host name: write a whole name without a port, as in \"db.example.org\", or \"*\" for any"};
+    return refused("is not a host name: write a whole name without a port, as in \"db.example.org\", or \"*\" for any");
 }
 
 bool is_address(std::string_view host) { return canonical(AF_INET, host) || canonical(AF_INET6, host); }

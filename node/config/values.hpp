@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 
 #include "node/config/config_error.hpp"
 #include "protocol/base/time.hpp"
@@ -18,7 +17,7 @@ inline constexpr std::uint32_t max_group_id = 0xFFFF'FFFE;  // For chown(), the 
 inline constexpr std::string_view too_long_a_duration = "is too long";  // The refusal of more than 292 years.
 
 // Accepts "0", and numbers with units, the largest unit first: "50ms", "1.5s", "1m30s", "5min", "1h 30min".
-[[nodiscard]] std::variant<protocol::Duration, Refusal> parse_duration(std::string_view text);
+[[nodiscard]] Parsed<protocol::Duration> parse_duration(std::string_view text);
 
 // The period of a scheduled job: a duration, or seconds without a unit. Nothing if it breaks jobs::period_rule.
 [[nodiscard]] std::optional<std::chrono::seconds> parse_period(std::string_view text);
@@ -38,20 +37,20 @@ struct Endpoint {
 };
 
 // Accepts an endpoint that other hosts can connect to: no wildcard and no port 0.
-[[nodiscard]] std::variant<Endpoint, Refusal> parse_endpoint(std::string_view text);
+[[nodiscard]] Parsed<Endpoint> parse_endpoint(std::string_view text);
 
 // Accepts an endpoint on loopback. An empty text means none.
-[[nodiscard]] std::variant<std::optional<Endpoint>, Refusal> parse_local_endpoint(std::string_view text);
+[[nodiscard]] Parsed<std::optional<Endpoint>> parse_local_endpoint(std::string_view text);
 
 // Accepts an address to listen on, including "0.0.0.0" and "::", with a port or without one (0). ZeroMQ cannot listen
 // on a host name.
-[[nodiscard]] std::variant<Endpoint, Refusal> parse_bind(std::string_view text);
+[[nodiscard]] Parsed<Endpoint> parse_bind(std::string_view text);
 
 // The same with a port.
-[[nodiscard]] std::variant<Endpoint, Refusal> parse_http(std::string_view text);
+[[nodiscard]] Parsed<Endpoint> parse_http(std::string_view text);
 
 // Accepts a host as HTTP clients name it, or "*". Returns it in lower case and without a final dot.
-[[nodiscard]] std::variant<std::string, Refusal> parse_host_name(std::string_view text);
+[[nodiscard]] Parsed<std::string> parse_host_name(std::string_view text);
 
 // Whether `host` is an IPv4 or IPv6 address and not a host name.
 [[nodiscard]] bool is_address(std::string_view host);

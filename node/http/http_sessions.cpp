@@ -48,13 +48,13 @@ std::string_view parameter_of(const HttpRequest& request, std::string_view name)
     return found == request.query.end() ? std::string_view{} : found->second;
 }
 
-std::variant<Seats::Outcome, Mistake> outcome_of(const HttpRequest& request) {
+std::expected<Seats::Outcome, Mistake> outcome_of(const HttpRequest& request) {
     Seats::Outcome outcome{.is_unused = parameter_of(request, "unused") == "1",
                            .is_stuck = parameter_of(request, "failure") == "stuck",
                            .is_busy = parameter_of(request, "busy") == "1"};
     if (request.query.contains("status")) {
         const auto status = read_number(parameter_of(request, "status"), 0, UINT8_MAX);
-        if (!status) return Mistake{"status must be an exit status from 0 to 255"};
+        if (!status) return std::unexpected{Mistake{"status must be an exit status from 0 to 255"}};
         outcome.status = static_cast<std::uint8_t>(*status);
     }
     for (const protocol::Overrun overrun : {protocol::Overrun::killed, protocol::Overrun::interrupted}) {
@@ -62,7 +62,7 @@ std::variant<Seats::Outcome, Mistake> outcome_of(const HttpRequest& request) {
         if (!request.query.contains(name)) continue;
         const auto after =
             read_number(parameter_of(request, name), 1, protocol::max_hold / std::chrono::milliseconds{1});
-        if (!after) return Mistake{name + " must be whole milliseconds, above 0 and at most 24 h"};
+        if (!after) return std::unexpected{Mistake{name + " must be whole milliseconds, above 0 and at most 24 h"}};
         outcome.killed_after = std::chrono::milliseconds{*after};
         outcome.overrun = overrun;
     }
@@ -140,8 +140,8 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
         return error(403, "forbidden", access_.objection_to(process).text);
     }
     auto read = read_campaign(request.query, request.body);
-    if (const auto* wrong = std::get_if<Mistake>(&read)) return error(400, wrong->code, wrong->text);
-    auto& wish = std::get<session::Campaign>(read);
+    if (!read) return error(400, read.error().code, read.error().text);
+    auto& wish = *read;
     wish.election = election;
     wish.is_inner = request.is_inner_lock;
     if (wish.once) wish.once->has_default_wait = request.has_default_wait;
@@ -185,27 +185,26 @@ HttpServer::Answer HttpSessions::lead(const HttpRequest& request, const Election
 HttpServer::Answer HttpSessions::start(const HttpRequest& request, const ElectionName& election) {
     const std::lock_guard lock{mutex_};
     const auto found = proven_holder_of(request, election);
-    if (const auto* refusal = std::get_if<HttpReply>(&found)) return *refusal;
-    const auto& [lead, place, token] = std::get<Holder>(found);
+    if (!found) return found.error();
+    const auto& [lead, place, token] = *found;
     registry_.hear(lead.key + place, lead.process, session::Alive{.has_started = true});
     return HttpReply{.text = started_line(token)};
 }
 
 // The run has ended, but parts of it may still act. So its seat keeps the token, and need not know.
 HttpServer::Answer HttpSessions::end(const HttpRequest& request, const ElectionName& election) {
-    const auto read = outcome_of(request);
-    if (const auto* wrong = std::get_if<Mistake>(&read)) return error(400, wrong->code, wrong->text);
-    const auto& outcome = std::get<Seats::Outcome>(read);
-    if (!outcome.status && !outcome.is_stuck) {
+    const auto outcome = outcome_of(request);
+    if (!outcome) return error(400, outcome.error().code, outcome.error().text);
+    if (!outcome->status && !outcome->is_stuck) {
         return error(400, "bad_request",
                      "say how the run has ended: add &status= and an exit status, or &failure=stuck");
     }
     const std::lock_guard lock{mutex_};
     const auto found = proven_holder_of(request, election);
-    if (const auto* refusal = std::get_if<HttpReply>(&found)) return *refusal;
-    const auto& [lead, place, token] = std::get<Holder>(found);
+    if (!found) return found.error();
+    const auto& [lead, place, token] = *found;
     if (lead.seats.campaign().once) return error(400, "bad_request", "a scheduled job reports its end with /stopped");
-    const Seats::Outcome told = as_told_to_mesh(outcome, lead.seats.campaign());
+    const Seats::Outcome told = as_told_to_mesh(*outcome, lead.seats.campaign());
     registry_.hear(lead.key + place, lead.process, end_of_run(request, token, told));
     return HttpReply{.text = ended_line(token)};
 }
@@ -214,11 +213,11 @@ HttpServer::Answer HttpSessions::end(const HttpRequest& request, const ElectionN
 // only from the process itself, or with the secret of its session.
 HttpServer::Answer HttpSessions::stop(const HttpRequest& request, const ElectionName& election) {
     const auto outcome = outcome_of(request);
-    if (const auto* wrong = std::get_if<Mistake>(&outcome)) return error(400, wrong->code, wrong->text);
+    if (!outcome) return error(400, outcome.error().code, outcome.error().text);
     const PeerProcess sender = process_at(request.connection);
     const std::lock_guard lock{mutex_};
     Lead* whole = stream_of(request, election.view());
-    Seats::Outcome told = std::get<Seats::Outcome>(outcome);
+    Seats::Outcome told = *outcome;
     const bool has_token = request.query.contains("token");
     if (whole != nullptr && !has_token && told.is_unused) {
         perform(*whole, whole->seats.give_up(protocol::SessionResign{.exit_status = told.status}.was_stopped()));
@@ -308,16 +307,16 @@ std::optional<HttpSessions::Holder> HttpSessions::holder_of(const HttpRequest& r
     return std::nullopt;
 }
 
-std::variant<HttpSessions::Holder, HttpReply> HttpSessions::proven_holder_of(const HttpRequest& request,
-                                                                             const ElectionName& election) {
+std::expected<HttpSessions::Holder, HttpReply> HttpSessions::proven_holder_of(const HttpRequest& request,
+                                                                              const ElectionName& election) {
     const auto found = holder_of(request, election);
     if (!found) {
-        return error(404, "no_session",
-                     "no process leads here with this token: write ?token= and the one that was granted");
+        return std::unexpected{error(
+            404, "no_session", "no process leads here with this token: write ?token= and the one that was granted")};
     }
     const bool has_secret = is_same_secret(parameter_of(request, "secret"), found->lead.secret);
     if (has_secret || found->lead.is_of_process(process_at(request.connection).pid)) return *found;
-    return error(403, "forbidden", "add &secret= and the secret of the line `joined`");
+    return std::unexpected{error(403, "forbidden", "add &secret= and the secret of the line `joined`")};
 }
 
 HttpSessions::Lead* HttpSessions::stream_of(const HttpRequest& request, std::string_view name) {

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <map>
 #include <memory>
@@ -12,7 +13,6 @@
 #include <string>
 #include <string_view>
 #include <utility>
-#include <variant>
 
 #include "node/http/seats.hpp"
 #include "node/http/server.hpp"
@@ -74,8 +74,8 @@ private:
     // The session that was granted the token in the request.
     [[nodiscard]] std::optional<Holder> holder_of(const HttpRequest& request, const protocol::ElectionName& election);
     // The same, or a refusal unless the request comes from that session's process or has its secret.
-    [[nodiscard]] std::variant<Holder, HttpReply> proven_holder_of(const HttpRequest& request,
-                                                                   const protocol::ElectionName& election);
+    [[nodiscard]] std::expected<Holder, HttpReply> proven_holder_of(const HttpRequest& request,
+                                                                    const protocol::ElectionName& election);
     // The stream for this name whose secret is in the request, or null.
     [[nodiscard]] Lead* stream_of(const HttpRequest& request, std::string_view name);
     void perform(const Lead& lead, const Seats::Actions& actions) const;

@@ -2,11 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <expected>
 #include <map>
 #include <optional>
 #include <string>
 #include <string_view>
-#include <variant>
 #include <vector>
 
 #include "node/history/recent_changes.hpp"
@@ -56,8 +56,8 @@ struct Mistake {
 
 // Reads `?priority=5&forks=1` and the metadata, a JSON object or nothing.
 using Query = std::map<std::string, std::string, std::less<>>;
-[[nodiscard]] std::variant<protocol::session::Campaign, Mistake> read_campaign(const Query& query,
-                                                                               std::string_view body);
+[[nodiscard]] std::expected<protocol::session::Campaign, Mistake> read_campaign(const Query& query,
+                                                                                std::string_view body);
 
 // The value of a parameter; nothing if it is no whole number in this range.
 [[nodiscard]] std::optional<std::int64_t> read_number(std::string_view text, std::int64_t least, std::int64_t most);

@@ -81,7 +81,7 @@ void ControlSocket::take(std::size_t count) {
     const std::uint64_t caller = *id | (count == 3 ? asked_as_req : 0);
     const std::span frame{payload.data<std::byte>(), payload.size()};
     if (auto words = protocol::session::decode_from_process(frame)) {
-        std::visit([&](auto& each) { take_words(caller, payload, std::move(each)); }, *words);
+        take_words(caller, payload, *words ? Words{**std::move(words)} : Words{words->error()});
     } else if (auto bundle = protocol::session::decode_bundle(frame)) {
         take_bundle(caller, payload, *std::move(bundle));
     } else {
@@ -112,10 +112,10 @@ void ControlSocket::take_words(std::uint64_t caller, const zmq::message_t& paylo
 }
 
 void ControlSocket::take_bundle(std::uint64_t caller, const zmq::message_t& payload,
-                                std::variant<protocol::session::Bundle, protocol::BadRequest> said) {
-    if (const auto* bad = std::get_if<protocol::BadRequest>(&said)) return take_words(caller, payload, *bad);
+                                std::expected<protocol::session::Bundle, protocol::BadRequest> said) {
+    if (!said) return take_words(caller, payload, said.error());
     if (auto objection = objection_to(payload)) return take_words(caller, payload, *std::move(objection));
-    heard_.emplace_back(Listed{caller, sender_of(payload), std::get<protocol::session::Bundle>(std::move(said))});
+    heard_.emplace_back(Listed{caller, sender_of(payload), *std::move(said)});
 }
 
 // ZeroMQ closes a connection when it has passed on all that came before its end.

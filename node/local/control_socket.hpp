@@ -5,6 +5,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <functional>
 #include <map>
 #include <optional>
@@ -88,7 +89,7 @@ private:
     void explain_form(std::size_t count);
     void take_words(std::uint64_t caller, const zmq::message_t& payload, Words words);
     void take_bundle(std::uint64_t caller, const zmq::message_t& payload,
-                     std::variant<protocol::session::Bundle, protocol::BadRequest> said);
+                     std::expected<protocol::session::Bundle, protocol::BadRequest> said);
     void take_request(std::uint64_t caller, const zmq::message_t& payload);
     // The reason why the sender may not give commands; nothing if it may.
     [[nodiscard]] std::optional<Forbidden> objection_to(const zmq::message_t& payload);

@@ -98,31 +98,31 @@ Reload::Queue::Result Reload::check(Config file, const PresentMesh& mesh) const 
     reading.file = std::move(file);
     const NodeConfig* self = reading.file.find(self_.name);
     if (self == nullptr) {
-        return std::vector{
+        return refuse_with(
             fmt::format("{}: has no node {} any more. If that is not meant, restore the file; otherwise see {}",
-                        running_.file.string(), self_.name, protocol::manual::removing)};
+                        running_.file.string(), self_.name, protocol::manual::removing));
     }
     if (const NodeConfig* running = running_.find(self_.name); self->id != running->id) {
-        return std::vector{
+        return refuse_with(
             fmt::format("{}: {} has the id {} now, and {} in the file: nodes recognise each other by their ids, so "
                         "restore the old one; to choose which node leads, change the priorities",
-                        running_.file.string(), self_.name, running->id.value, self->id.value)};
+                        running_.file.string(), self_.name, running->id.value, self->id.value));
     }
     reading.next = after_reload(running_, reading.file, self_);
     if (running_.security.mode != SecurityMode::off) {
-        if (const auto refusal = missing_key(running_, reading.file)) return std::vector{*refusal};
+        if (const auto refusal = missing_key(running_, reading.file)) return refuse_with(*refusal);
         auto own = read_key_pair_of(reading.next, *reading.next.find(self_.name), ::geteuid());
-        if (const auto* refusal = std::get_if<std::string>(&own)) return std::vector{*refusal};
-        reading.own = std::get<KeyPair>(std::move(own));
+        if (!own) return refuse_with(own.error());
+        reading.own = *std::move(own);
     }
     if (std::vector<std::string> dangers = dangers_of(reading.file, mesh); !dangers.empty()) {
         for (std::string& danger : dangers) danger.insert(0, running_.file.string() + ": ");
-        return dangers;
+        return std::unexpected{std::move(dangers)};
     }
     if (const NodeConfig& next = *reading.next.find(self_.name); serves_workers(reading.next, next)) {
         const std::string why = why_not_listen(next.listener(next.workers), "workers");
         if (!why.empty())
-            return std::vector{fmt::format("{}: {} cannot serve workers: {}", running_.file.string(), self_.name, why)};
+            return refuse_with(fmt::format("{}: {} cannot serve workers: {}", running_.file.string(), self_.name, why));
     }
     if (ids_ != nullptr) ids_->remember(reading.file, *self);
     describe_changes(reading);

@@ -27,16 +27,16 @@ std::vector<std::string> first_of(const std::vector<std::string>& all, const std
     return first;
 }
 
-std::variant<Config, Mistakes> load_again(const std::filesystem::path& file) {
+std::expected<Config, Mistakes> load_again(const std::filesystem::path& file) {
     // Reading a pipe could block forever, and the daemon would wait for it when it exits.
     if (std::error_code ignored; std::filesystem::exists(file, ignored) && !is_regular_file(file, ignored)) {
-        return Mistakes{file.string() + ": is not a regular file, so it cannot be read again"};
+        return refuse_with(file.string() + ": is not a regular file, so it cannot be read again");
     }
     auto loaded = load(file);
-    if (auto* config = std::get_if<Config>(&loaded)) return std::move(*config);
+    if (loaded) return *std::move(loaded);
     Mistakes mistakes;
-    for (const ConfigError& error : std::get<ConfigErrors>(loaded)) mistakes.push_back(to_line(file, error));
-    return first_of(mistakes);
+    for (const ConfigError& error : loaded.error()) mistakes.push_back(to_line(file, error));
+    return std::unexpected{first_of(mistakes)};
 }
 
 std::string nothing_has_changed(const std::filesystem::path& file) {

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <filesystem>
 #include <functional>
 #include <optional>
@@ -11,7 +12,6 @@
 #include <system_error>
 #include <thread>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "node/config/config.hpp"
@@ -34,7 +34,11 @@ using Mistakes = std::vector<std::string>;  // Why a reload is refused, one per 
 [[nodiscard]] std::vector<std::string> first_of(const std::vector<std::string>& all,
                                                 const std::vector<std::string>& beside = {});
 
-[[nodiscard]] std::variant<Config, Mistakes> load_again(const std::filesystem::path& file);
+[[nodiscard]] inline std::unexpected<Mistakes> refuse_with(std::string mistake) {
+    return std::unexpected{Mistakes{std::move(mistake)}};
+}
+
+[[nodiscard]] std::expected<Config, Mistakes> load_again(const std::filesystem::path& file);
 
 // Names the file, because the operator may have edited another copy.
 [[nodiscard]] std::string nothing_has_changed(const std::filesystem::path& file);
@@ -51,7 +55,7 @@ inline constexpr const char* warning_prefix = "warning: ";
 template <class Reading>
 class ReloadQueue {
 public:
-    using Result = std::variant<Reading, Mistakes>;
+    using Result = std::expected<Reading, Mistakes>;
     using Check = std::function<Result(Config file)>;  // Runs on the thread that reads.
 
     // `prepare` runs on the loop's thread before each reading, so it can give the check a copy of what may change.
@@ -81,9 +85,9 @@ public:
         std::vector<Result> results = results_.take();
         if (results.empty()) return;
         if (thread_.joinable()) thread_.join();
-        const auto* mistakes = std::get_if<Mistakes>(&results.front());
-        protocol::ControlReply reply = mistakes ? refuse_reload(*mistakes) : apply(std::get<Reading>(results.front()));
-        unseen_refusal_ = mistakes && served_.empty() ? reply.text.substr(0, reply.text.find('\n')) : "";
+        Result& result = results.front();
+        protocol::ControlReply reply = result ? apply(*result) : refuse_reload(result.error());
+        unseen_refusal_ = !result && served_.empty() ? reply.text.substr(0, reply.text.find('\n')) : "";
         for (const Asking& asking : std::exchange(served_, {})) {
             reply.id = asking.request;
             answer(asking.caller, reply);
@@ -103,18 +107,14 @@ private:
         try {
             thread_ = start_thread("reload", [this, check = prepare_()] {
                 const auto failure = try_alone("reading the configuration", [&] { results_.post(read(check)); });
-                if (failure) results_.post(Mistakes{file_.string() + ": " + *failure});
+                if (failure) results_.post(refuse_with(file_.string() + ": " + *failure));
             });
         } catch (const std::system_error& error) {
-            results_.post(Mistakes{file_.string() + ": cannot be read now: " + error.what()});
+            results_.post(refuse_with(file_.string() + ": cannot be read now: " + error.what()));
         }
     }
 
-    [[nodiscard]] Result read(const Check& check) const {
-        auto loaded = load_again(file_);
-        if (const auto* mistakes = std::get_if<Mistakes>(&loaded)) return *mistakes;
-        return check(std::get<Config>(std::move(loaded)));
-    }
+    [[nodiscard]] Result read(const Check& check) const { return load_again(file_).and_then(check); }
 
     const std::filesystem::path file_;
     std::function<Check()> prepare_;

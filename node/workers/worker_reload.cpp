@@ -42,14 +42,14 @@ WorkerReload::WorkerReload(Config running, std::string own)
 // Runs on its own thread. running_ does not change until it has finished.
 WorkerReload::Queue::Result WorkerReload::check(Config file) const {
     if (!file.is_for_workers) {
-        return Mistakes{
+        return refuse_with(
             running_.file.string() +
             ": describes a mesh now, and this daemon is a worker: restore the file. If the host is to become a node, " +
-            protocol::drain_and_restart()};
+            protocol::drain_and_restart());
     }
     auto own = read_key_pair(workers_secret_file(running_), ::geteuid());
-    if (const auto* refusal = std::get_if<std::string>(&own)) return Mistakes{*refusal};
-    return Reading{std::move(file), std::get<KeyPair>(std::move(own))};
+    if (!own) return refuse_with(own.error());
+    return Reading{std::move(file), *std::move(own)};
 }
 
 void WorkerReload::take(const Hands& hands) {

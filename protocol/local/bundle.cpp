@@ -65,18 +65,18 @@ Frame encode_bundle(const Bundle& bundle) {
     return frame;
 }
 
-std::optional<std::variant<Bundle, BadRequest>> decode_bundle(std::span<const std::byte> frame) {
+std::optional<std::expected<Bundle, BadRequest>> decode_bundle(std::span<const std::byte> frame) {
     const auto map = ReceivedMap::parse(frame);
     std::string type;
     if (!map || !map->read("type", type) || type != "bundle") return std::nullopt;
-    if (!is_version(*map)) return BadRequest{0, "v must be 1, the version of this protocol"};
+    if (!is_version(*map)) return std::unexpected{BadRequest{0, "v must be 1, the version of this protocol"}};
     Bundle bundle;
     if (!map->has("incarnation") || !map->read("incarnation", bundle.incarnation)) {
-        return BadRequest{0, "incarnation must be the unsigned integer that came with `joined`"};
+        return std::unexpected{BadRequest{0, "incarnation must be the unsigned integer that came with `joined`"}};
     }
     if (!map->has("sessions") || !map->read_numbers("sessions", bundle.sessions, max_shards)) {
-        return BadRequest{0, "sessions must be a list of at most " + std::to_string(max_shards) +
-                                 " unsigned integers, each the `session` of a `joined`"};
+        return std::unexpected{BadRequest{0, "sessions must be a list of at most " + std::to_string(max_shards) +
+                                                 " unsigned integers, each the `session` of a `joined`"}};
     }
     return bundle;
 }

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <span>
 #include <variant>
@@ -45,7 +46,7 @@ using ToBundle = std::variant<Bundled, Extensions>;
 
 [[nodiscard]] Frame encode_bundle(const Bundle& bundle);
 // Nothing if the frame is of another type.
-[[nodiscard]] std::optional<std::variant<Bundle, BadRequest>> decode_bundle(std::span<const std::byte> frame);
+[[nodiscard]] std::optional<std::expected<Bundle, BadRequest>> decode_bundle(std::span<const std::byte> frame);
 
 [[nodiscard]] Frame encode_to_bundle(const ToBundle& message, Incarnation incarnation);
 // Nothing if the frame is of another type or another incarnation, or is damaged.

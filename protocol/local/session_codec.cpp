@@ -411,16 +411,16 @@ bool read_all(const ReceivedMap& map, Announcement& announcement) {
 
 // --- Both ---
 
-using Decoded = std::variant<FromProcess, BadRequest>;
+using Decoded = std::expected<FromProcess, BadRequest>;
 
 template <class Message>
 Decoded from_process(const ReceivedMap& map) {
     std::uint64_t id = 0;
-    if (!map.read("id", id)) return BadRequest{0, "id must be an unsigned integer"};
-    if (!is_version(map)) return BadRequest{id, "v must be 1, the version of this protocol"};
+    if (!map.read("id", id)) return std::unexpected{BadRequest{0, "id must be an unsigned integer"}};
+    if (!is_version(map)) return std::unexpected{BadRequest{id, "v must be 1, the version of this protocol"}};
     Message message;
     std::string wrong = read(map, message);
-    if (!wrong.empty()) return BadRequest{id, std::move(wrong)};
+    if (!wrong.empty()) return std::unexpected{BadRequest{id, std::move(wrong)}};
     return FromProcess{std::move(message)};
 }
 

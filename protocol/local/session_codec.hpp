@@ -4,10 +4,10 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <expected>
 #include <optional>
 #include <span>
 #include <string_view>
-#include <variant>
 
 #include "protocol/local/local_codec.hpp"
 #include "protocol/messages/session_messages.hpp"
@@ -18,7 +18,7 @@ namespace bellwether::protocol::session {
 [[nodiscard]] Frame encode(const FromProcess& message);
 
 // Nothing if `type` is none of these, as of a request of people and scripts; or a sentence that says what is wrong.
-[[nodiscard]] std::optional<std::variant<FromProcess, BadRequest>> decode_from_process(
+[[nodiscard]] std::optional<std::expected<FromProcess, BadRequest>> decode_from_process(
     std::span<const std::byte> frame);
 
 // `type`: challenge, joined, held, granted, extended, revoke, refused, announcement.

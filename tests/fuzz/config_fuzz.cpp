@@ -73,11 +73,11 @@ void check(const Config& config) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
     const std::string_view text{reinterpret_cast<const char*>(data), size};
     const auto parsed = node::parse(text, "mesh.toml", node::PortRange{32768, 60999});
-    if (const auto* errors = std::get_if<ConfigErrors>(&parsed)) {
-        fuzz::require(!errors->empty(), "refused without an error");
-        check(*errors);
+    if (!parsed) {
+        fuzz::require(!parsed.error().empty(), "refused without an error");
+        check(parsed.error());
     } else {
-        check(std::get<Config>(parsed));
+        check(parsed.value());
     }
     return 0;
 }

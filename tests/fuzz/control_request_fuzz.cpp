@@ -47,11 +47,10 @@ public:
 
     void receive(std::span<const std::byte> frame) {
         if (const auto words = protocol::session::decode_from_process(frame)) {
-            return std::visit([this](const auto& each) { hear(each); }, *words);
+            return *words ? hear(**words) : hear(words->error());
         }
         if (const auto bundle = protocol::session::decode_bundle(frame)) {
-            const auto* bad = std::get_if<protocol::BadRequest>(&*bundle);
-            return fuzz::require(bad == nullptr || !bad->text.empty(), "a bundle is refused without a word");
+            return fuzz::require(*bundle || !bundle->error().text.empty(), "a bundle is refused without a word");
         }
         const auto request = protocol::decode_request(frame);
         if (const auto* bad = std::get_if<protocol::BadRequest>(&request)) {

@@ -86,7 +86,7 @@ void check(const node::SessionRegistry::Said& said) {
     const auto* message = std::get_if<session::FromProcess>(&said);
     if (message == nullptr) return;
     const auto read = session::decode_from_process(session::encode(*message));
-    require(read && std::holds_alternative<session::FromProcess>(*read), "the node is told what no session may say");
+    require(read && read->has_value(), "the node is told what no session may say");
 }
 
 void check_json(std::string_view replies) {

@@ -32,14 +32,13 @@ void read_reply(std::span<const std::byte> frame) {
 void read_words_of_a_process(std::span<const std::byte> frame) {
     const auto words = protocol::session::decode_from_process(frame);
     if (!words) return;
-    if (const auto* bad = std::get_if<protocol::BadRequest>(&*words)) {
-        fuzz::require(!bad->text.empty(), "refused without a word");
+    if (!*words) {
+        fuzz::require(!words->error().text.empty(), "refused without a word");
         return;
     }
-    const auto& message = std::get<protocol::session::FromProcess>(*words);
+    const auto& message = words->value();
     const auto again = protocol::session::decode_from_process(protocol::session::encode(message));
-    fuzz::require(again && std::holds_alternative<protocol::session::FromProcess>(*again) &&
-                      std::get<protocol::session::FromProcess>(*again) == message,
+    fuzz::require(again && again->has_value() && again->value() == message,
                   "the words of a process are said as others");
 }
 

@@ -1,7 +1,6 @@
 #include "tests/support/lone_daemon.hpp"
 
 #include <string>
-#include <variant>
 
 #include "tests/support/mesh_sockets.hpp"
 #include "tests/support/patience.hpp"
@@ -22,7 +21,7 @@ node::Config mesh_of_one() {
         heartbeat = "tcp://127.0.0.1:)" +
                              std::to_string(free_port()) +
                              "\"\nvote = \"tcp://127.0.0.1:" + std::to_string(free_port()) + "\"\n";
-    return std::get<node::Config>(node::parse(text, "mesh.toml"));
+    return node::parse(text, "mesh.toml").value();
 }
 
 protocol::Frame frame_of(const zmq::message_t& message) {

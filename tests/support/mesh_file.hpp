@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <cstddef>
+#include <expected>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -49,16 +50,15 @@ inline std::string lines_of(const ConfigErrors& errors) {
 
 inline std::string errors_in(std::string_view text) {
     const auto parsed = parse(text, "mesh.toml", ephemeral);
-    const auto* errors = std::get_if<ConfigErrors>(&parsed);
-    return errors == nullptr ? "" : lines_of(*errors);
+    return parsed ? "" : lines_of(parsed.error());
 }
 
-inline Config good(const std::variant<Config, ConfigErrors>& parsed) {
-    if (const auto* errors = std::get_if<ConfigErrors>(&parsed)) {
-        ADD_FAILURE() << lines_of(*errors);
+inline Config good(const std::expected<Config, ConfigErrors>& parsed) {
+    if (!parsed) {
+        ADD_FAILURE() << lines_of(parsed.error());
         return {};
     }
-    return std::get<Config>(parsed);
+    return parsed.value();
 }
 
 inline Config parsed(std::string_view text) { return good(parse(text, "mesh.toml", ephemeral)); }

@@ -120,10 +120,9 @@ void RealMesh::list_keys(const std::string& node, const std::vector<std::string>
 
 std::string RealMesh::reload(const std::string& node) {
     listener_.mark("reload " + node);
-    const auto answer =
-        client::ask(run_dir(node), {.id = 1, .type = "reload", .election = {}, .target = {}, .hold = {}}, patience);
-    const auto* frame = std::get_if<protocol::Frame>(&answer);
-    const auto reply = frame == nullptr ? std::nullopt : protocol::decode_reply(*frame);
+    const auto frame =
+        cli::Source{run_dir(node)}.ask({.id = 1, .type = "reload", .election = {}, .target = {}, .hold = {}}, patience);
+    const auto reply = frame ? protocol::decode_reply(*frame) : std::nullopt;
     if (!reply || !reply->done) throw std::runtime_error(node + " does not reload: " + (reply ? reply->text : ""));
     return reply->text;
 }
@@ -155,9 +154,8 @@ void RealMesh::listen() {
 
 // As after a clean end of an earlier life, in which no node voted.
 void RealMesh::give_old_state(const std::string& node) const {
-    const auto parsed = node::load(config());
-    const auto* configuration = std::get_if<node::Config>(&parsed);
-    if (configuration == nullptr || std::filesystem::exists(state_dir(node) / "state.sqlite3")) return;
+    const auto configuration = node::load(config());
+    if (!configuration || std::filesystem::exists(state_dir(node) / "state.sqlite3")) return;
     protocol::Durable record{.incarnation = {1}, .membership = {}, .largest_promise = plan_.lease, .elections = {}};
     std::vector<protocol::NodeId> voters;
     for (const node::NodeConfig* voter : configuration->voters()) voters.push_back(voter->id);
@@ -271,13 +269,12 @@ void RealMesh::await_status(const std::string& node, const std::string& what,
                             const std::function<bool(const cli::Json&)>& holds) {
     const Time deadline = client::now() + patience;
     for (;;) {
-        const auto answer = cli::ask_status(run_dir(node), status_timeout);
-        const auto* status = std::get_if<cli::Json>(&answer);
-        if (status != nullptr && holds(*status)) return;
+        const auto status = cli::ask_status(run_dir(node), status_timeout);
+        if (status && holds(*status)) return;
         if (client::now() > deadline) {
             std::string text = node;
             text.append(" does not come to be as it should: ").append(what).append("\n");
-            text += status != nullptr ? status->dump() : "it does not answer";
+            text += status ? status->dump() : "it does not answer";
             throw std::runtime_error(text);
         }
         listener_.await_next(50ms);
@@ -302,8 +299,8 @@ void RealMesh::await_whole() {
 
 cli::Json RealMesh::status(const std::string& node) const {
     const auto answer = cli::ask_status(run_dir(node), patience);
-    if (const auto* none = std::get_if<client::NoReply>(&answer)) throw std::runtime_error(none->text);
-    return std::get<cli::Json>(answer);
+    if (!answer) throw std::runtime_error(answer.error().text);
+    return answer.value();
 }
 
 void RealMesh::expect_only(const Leadership& leadership, Time begin, const std::set<std::string>& excused) const {
@@ -333,9 +330,8 @@ std::string RealMesh::account() const {
     for (const std::string& name : names_) {
         if (const Heard* newest = record.newest_of(name)) text += words(*newest);
         if (!is_up(name)) continue;
-        const auto answer = cli::ask_status(run_dir(name), status_timeout);
-        const auto* status = std::get_if<cli::Json>(&answer);
-        if (status == nullptr || !status->contains("counters")) continue;
+        const auto status = cli::ask_status(run_dir(name), status_timeout);
+        if (!status || !status->contains("counters")) continue;
         const cli::Json& counters = status->at("counters");
         text += "  " + name + " did not run for " + std::to_string(cli::number_of(counters, "loop_longest_pause_ms")) +
                 " ms, was late by " + std::to_string(cli::number_of(counters, "loop_longest_lateness_us")) + " us\n";

@@ -2,19 +2,17 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <utility>
-#include <variant>
 
 #include "tools/cli/status/status_reply.hpp"
 
 namespace bellwether::cli {
 
-inline std::variant<Json, client::NoReply> ask_status(const std::filesystem::path& run_dir,
-                                                      std::chrono::milliseconds timeout) {
-    auto answer = read_status(run_dir, timeout);
-    if (auto* none = std::get_if<client::NoReply>(&answer)) return std::move(*none);
-    return std::get<StatusReply>(answer).json();
+inline std::expected<Json, client::NoReply> ask_status(const std::filesystem::path& run_dir,
+                                                       std::chrono::milliseconds timeout) {
+    return read_status(run_dir, timeout).transform(&StatusReply::json);
 }
 
 // Null if the node does not know it.

@@ -10,7 +10,6 @@
 #include <optional>
 #include <sstream>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include <CLI/CLI.hpp>
@@ -50,10 +49,10 @@ struct Options {
 
 protocol::Duration duration_of(const std::string& option, const std::string& text) {
     const auto parsed = node::parse_duration(text);
-    if (const auto* refusal = std::get_if<node::Refusal>(&parsed)) {
-        throw CLI::ValidationError{option, "\"" + text + "\" " + refusal->why};
+    if (!parsed) {
+        throw CLI::ValidationError{option, "\"" + text + "\" " + parsed.error().why};
     }
-    return std::get<protocol::Duration>(parsed);
+    return *parsed;
 }
 
 void add_set_options(CLI::App& app, chaos::SetRules& rules, CLI::Option& json) {

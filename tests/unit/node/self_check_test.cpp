@@ -20,7 +20,7 @@ TEST(ASelfCheckInRealTime, ReportsAFileWithWhichTheDaemonWouldNotStartUntilItIsM
                              "\"\nvote = \"tcp://127.0.0.1:" + std::to_string(tests::free_port()) + "\"\n";
     std::ofstream{file} << good;
     std::ofstream{directory.path() / "state.sqlite3"} << "votes";
-    const Config config = std::get<Config>(load(file));
+    const Config config = load(file).value();
     const SelfCheck check{config, config.nodes.front(), directory.path()};
     const auto await_troubles = [&](std::size_t count) {
         EXPECT_TRUE(tests::eventually([&] { return check.troubles().size() == count; }));

@@ -42,12 +42,12 @@ std::string end_of(const fs::path& file) {
 }
 
 // What a voter says of the leader, or why the mesh is not yet as it should be.
-std::variant<Leadership, std::string> leadership_in(const protocol::Status& status,
-                                                    const protocol::ElectionName& election, bool processes) {
-    if (status.linked < status.voters) return "does not hear all voters vote";
+std::expected<Leadership, std::string> leadership_in(const protocol::Status& status,
+                                                     const protocol::ElectionName& election, bool processes) {
+    if (status.linked < status.voters) return std::unexpected{"does not hear all voters vote"};
     const protocol::ElectionStatus* seen = status.find(election);
-    if (seen == nullptr || seen->leader == protocol::nobody) return "knows no leader";
-    if (processes && seen->sessions == 0) return "has no process that could lead";
+    if (seen == nullptr || seen->leader == protocol::nobody) return std::unexpected{"knows no leader"};
+    if (processes && seen->sessions == 0) return std::unexpected{"has no process that could lead"};
     return Leadership{.leader = status.name_of(seen->leader), .token = seen->token};
 }
 
@@ -108,22 +108,21 @@ Leadership Mesh::settle(const protocol::ElectionName& election, bool processes,
     for (const protocol::Time end = client::now() + within; client::now() < end; pause_for(look_interval)) {
         require_life();
         auto seen = look(election, processes);
-        if (auto* leadership = std::get_if<Leadership>(&seen)) return *leadership;
-        hindrance = std::get<std::string>(seen);
+        if (seen) return *seen;
+        hindrance = seen.error();
     }
     throw Unsettled{"no steady leader within " + std::to_string(within / 1s) + " s: " + hindrance};
 }
 
-std::variant<Leadership, std::string> Mesh::look(const protocol::ElectionName& election, bool processes) const {
+std::expected<Leadership, std::string> Mesh::look(const protocol::ElectionName& election, bool processes) const {
     std::optional<Leadership> agreed;
     for (const std::string& node : voters_) {
         const auto answer = cli::read_status(run_dir(node), cli::answer_timeout);
-        if (const auto* none = std::get_if<client::NoReply>(&answer)) return none->text;
+        if (!answer) return std::unexpected{answer.error().text};
         const bool needs_process = processes && std::ranges::contains(candidates_, node);
-        const auto seen = leadership_in(std::get<cli::StatusReply>(answer).status, election, needs_process);
-        const auto* leadership = std::get_if<Leadership>(&seen);
-        if (leadership == nullptr) return node + " " + std::get<std::string>(seen);
-        if (agreed.value_or(*leadership) != *leadership) return node + " names another leader";
+        const auto leadership = leadership_in(answer->status, election, needs_process);
+        if (!leadership) return std::unexpected{node + " " + leadership.error()};
+        if (agreed.value_or(*leadership) != *leadership) return std::unexpected{node + " names another leader"};
         agreed = *leadership;
     }
     return *agreed;

@@ -3,12 +3,12 @@
 
 #include <chrono>
 #include <cstddef>
+#include <expected>
 #include <filesystem>
 #include <map>
 #include <memory>
 #include <stdexcept>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "protocol/base/types.hpp"
@@ -66,8 +66,8 @@ public:
 private:
     void require_life() const;
     // What all voters say now, or what is not yet as it should be.
-    [[nodiscard]] std::variant<Leadership, std::string> look(const protocol::ElectionName& election,
-                                                             bool processes) const;
+    [[nodiscard]] std::expected<Leadership, std::string> look(const protocol::ElectionName& election,
+                                                              bool processes) const;
 
     Directory directory_;
     std::filesystem::path daemon_;

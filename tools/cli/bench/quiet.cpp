@@ -63,8 +63,7 @@ private:
 // The last token of each election, as one voter knows it.
 std::vector<std::uint64_t> tokens_in(const Mesh& mesh) {
     std::vector<std::uint64_t> tokens;
-    const auto answer = cli::read_status(mesh.run_dir(mesh.voters().front()), cli::answer_timeout);
-    if (const auto* reply = std::get_if<cli::StatusReply>(&answer)) {
+    if (const auto reply = cli::read_status(mesh.run_dir(mesh.voters().front()), cli::answer_timeout)) {
         for (const protocol::ElectionStatus& election : reply->status.elections) {
             tokens.push_back(election.token.value);
         }

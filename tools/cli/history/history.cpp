@@ -6,7 +6,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include "node/config/values.hpp"
 #include "tools/cli/exit_status.hpp"
@@ -38,9 +37,8 @@ struct HistoryOptions : ElectionOptions {
 
 protocol::Duration parse_since(const std::string& text) {
     const auto parsed = node::parse_duration(text);
-    const auto* refusal = std::get_if<node::Refusal>(&parsed);
-    if (refusal == nullptr) return std::min(std::get<protocol::Duration>(parsed), longest);
-    if (refusal->why == node::too_long_a_duration) return longest;
+    if (parsed) return std::min(*parsed, longest);
+    if (parsed.error().why == node::too_long_a_duration) return longest;
     throw CLI::ValidationError{"--since", '"' + text + R"(" is no time span: write one like "90m", "12h" or "7d")"};
 }
 

@@ -5,7 +5,6 @@
 #include <set>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include "protocol/base/wording.hpp"
 #include "protocol/history/sentence.hpp"
@@ -95,9 +94,8 @@ std::vector<Json> with_known_runs(const std::vector<Json>& changes, const RunsOf
 }  // namespace
 
 std::vector<Json> with_runs(const std::vector<Json>& changes, const Source& source, const ShownLines& shown) {
-    const auto answer = read_status(source, answer_timeout);
-    const auto* reply = std::get_if<StatusReply>(&answer);
-    if (reply == nullptr) return changes;
+    const auto reply = read_status(source, answer_timeout);
+    if (!reply) return changes;
     std::map<std::string, std::uint64_t> last_terms;
     for (const Json& change : changes) {
         std::uint64_t& last = last_terms[text_of(change, "election")];

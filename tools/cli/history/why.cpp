@@ -5,7 +5,6 @@
 #include <memory>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "node/config/config_error.hpp"
@@ -58,9 +57,8 @@ std::string why_not_found(const HistoryReply& reply, const WhyOptions& options) 
 
 // The history tells why the last leader went. Only the status knows that none can follow; "" if one can.
 std::string why_none_follows(const Source& source, const protocol::ElectionName& name) {
-    const auto answer = read_status(source, answer_timeout);
-    const auto* reply = std::get_if<StatusReply>(&answer);
-    const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(name);
+    const auto reply = read_status(source, answer_timeout);
+    const protocol::ElectionStatus* election = reply ? reply->status.find(name) : nullptr;
     if (election == nullptr || election->leader != protocol::nobody) return "";
     if (const protocol::PauseStatus* pause = reply->status.pause_of(*election))
         return protocol::jobs::pause_text(*pause);
@@ -77,9 +75,8 @@ std::string why_none_follows(const Source& source, const protocol::ElectionName&
 }
 
 bool names_a_set(const Source& source, const protocol::ElectionName& name) {
-    const auto answer = read_status(source, answer_timeout);
-    const auto* reply = std::get_if<StatusReply>(&answer);
-    return reply != nullptr && reply->status.set_named(name) != nullptr;
+    const auto reply = read_status(source, answer_timeout);
+    return reply && reply->status.set_named(name) != nullptr;
 }
 
 bool is_fault(const Json& change) {
@@ -123,10 +120,8 @@ void explain_set(const std::vector<Json>& changes, const WhyOptions& options) {
 
 // Of a scheduled job: the run of that term, or the last one. Returns whether there is one.
 bool explain_run(const Source& source, const WhyOptions& options) {
-    const auto answer = read_status(source, answer_timeout);
-    const auto* reply = std::get_if<StatusReply>(&answer);
-    if (reply == nullptr ||
-        !std::ranges::contains(reply->status.jobs, options.election, &protocol::JobStatus::election))
+    const auto reply = read_status(source, answer_timeout);
+    if (!reply || !std::ranges::contains(reply->status.jobs, options.election, &protocol::JobStatus::election))
         return false;
     std::vector<Json> runs = with_runs(ask_history(source, options.election).changes, source);
     std::erase_if(runs, [&](const Json& run) {
@@ -182,9 +177,8 @@ int explain(const Source& source, const WhyOptions& options) {
 
 // A person who names no election often means a service, so this names the one whose leader has changed last.
 void point_to_other_work(const Source& source) {
-    const auto answer = read_status(source, answer_timeout);
-    const auto* reply = std::get_if<StatusReply>(&answer);
-    const protocol::ElectionStatus* usual = reply == nullptr ? nullptr : reply->status.find(protocol::ElectionName{});
+    const auto reply = read_status(source, answer_timeout);
+    const protocol::ElectionStatus* usual = reply ? reply->status.find(protocol::ElectionName{}) : nullptr;
     if (usual == nullptr) return;
     const protocol::ElectionStatus* last = nullptr;
     for (const protocol::ElectionStatus& each : reply->status.elections) {

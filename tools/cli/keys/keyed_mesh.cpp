@@ -2,7 +2,6 @@
 
 #include <cstdio>
 #include <utility>
-#include <variant>
 
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/options/daemon_options.hpp"
@@ -19,8 +18,8 @@ namespace {
 
 node::Config parse(const std::string& text, const std::filesystem::path& file, node::Keys keys) {
     auto parsed = node::parse(text, file, node::ephemeral_ports(), keys);
-    if (const auto* errors = std::get_if<node::ConfigErrors>(&parsed)) refuse(file, *errors);
-    return std::get<node::Config>(std::move(parsed));
+    if (!parsed) refuse(file, parsed.error());
+    return *std::move(parsed);
 }
 
 node::NodeConfig workers_of(const node::Config& config) {
@@ -43,8 +42,8 @@ bool says(const node::Config& config, const ConfigEdit& edit) {
 
 KeyedMesh::KeyedMesh(const std::filesystem::path& file) {
     auto text = node::read_file(file);
-    if (const auto* unreadable = std::get_if<node::ConfigError>(&text)) refuse(file, {*unreadable});
-    text_ = std::get<std::string>(std::move(text));
+    if (!text) refuse(file, {text.error()});
+    text_ = *std::move(text);
     config_ = parse(text_, file, node::Keys::to_come);
     require_mesh(config_);
 }

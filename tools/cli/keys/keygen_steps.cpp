@@ -4,7 +4,6 @@
 #include <filesystem>
 #include <system_error>
 #include <utility>
-#include <variant>
 
 #include "node/config/difference.hpp"
 #include "node/config/secret.hpp"
@@ -36,8 +35,8 @@ bool is_there(const path& file) {
 
 std::string public_key_in(const path& secret) {
     auto pair = node::read_key_pair(secret, expected_owner(secret));
-    if (const auto* wrong = std::get_if<std::string>(&pair)) throw Failure{exit_no, *wrong};
-    return std::get<node::KeyPair>(std::move(pair)).public_key;
+    if (!pair) throw Failure{exit_no, pair.error()};
+    return pair->public_key;
 }
 
 // Returns nothing if the secret key is not on this host.

@@ -2,7 +2,6 @@
 #include <chrono>
 #include <memory>
 #include <string>
-#include <variant>
 
 #include "tools/cli/exit_status.hpp"
 #include "tools/cli/leader/leader_check.hpp"
@@ -42,10 +41,10 @@ void tell(const LeaderCheck& found, const protocol::Status& status, const IsLead
 int run_is_leader(const IsLeaderOptions& options) {
     const auto run_dir = locate_daemon(options.daemon);
     const auto answer = read_status(run_dir, answer_timeout);
-    if (const auto* none = std::get_if<client::NoReply>(&answer)) {
-        throw Failure{none->was_asked() ? exit_unknown : exit_no_daemon, none->text};
+    if (!answer) {
+        throw Failure{answer.error().was_asked() ? exit_unknown : exit_no_daemon, answer.error().text};
     }
-    const protocol::Status& status = std::get<StatusReply>(answer).status;
+    const protocol::Status& status = answer->status;
     const LeaderCheck found = check_leader(status, options.election, options.span);
     tell(found, status, options);
     return found.leads ? exit_done : exit_no;

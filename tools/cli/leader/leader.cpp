@@ -5,7 +5,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include <poll.h>
 #include <zmq.hpp>
@@ -44,8 +43,8 @@ int print_leader(const client::News& news, const LeaderOptions& options) {
 // A node sends no announcement for an election that it does not know.
 std::string why_silent(const std::filesystem::path& run_dir, const protocol::ElectionName& election) {
     const auto answer = read_status(run_dir, answer_timeout);
-    if (const auto* none = std::get_if<client::NoReply>(&answer)) return none->text;
-    const std::string why = why_unknown({&std::get<StatusReply>(answer).status}, election);
+    if (!answer) return answer.error().text;
+    const std::string why = why_unknown({&answer->status}, election);
     return why.empty() ? "no announcement received for the election " + election.str() : why;
 }
 
@@ -66,16 +65,14 @@ std::string lack_in_words(protocol::Reason reason) {
 // A set of shards with a table in the file is announced as an election that has never had a leader.
 std::string why_no_leader(const std::filesystem::path& run_dir, const protocol::Announcement& said) {
     if (said.reason == protocol::Reason::unknown && said.election != protocol::ElectionName{}) {
-        const auto answer = read_status(run_dir, answer_timeout);
-        const auto* reply = std::get_if<StatusReply>(&answer);
-        if (reply != nullptr && reply->status.set_named(said.election) != nullptr) {
+        const auto reply = read_status(run_dir, answer_timeout);
+        if (reply && reply->status.set_named(said.election) != nullptr) {
             return why_unknown({&reply->status}, said.election);
         }
     }
     if (said.reason == protocol::Reason::lease_lost) {
-        const auto answer = read_status(run_dir, answer_timeout);
-        const auto* reply = std::get_if<StatusReply>(&answer);
-        const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(said.election);
+        const auto reply = read_status(run_dir, answer_timeout);
+        const protocol::ElectionStatus* election = reply ? reply->status.find(said.election) : nullptr;
         if (election != nullptr && election->unheard_leader != protocol::nobody) {
             return "this node knows no leader, but other voters support " +
                    reply->status.name_of(election->unheard_leader) + ", which it does not hear";

@@ -7,7 +7,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 
 #include <poll.h>
 #include <zmq.hpp>
@@ -102,9 +101,8 @@ public:
         next_look_ = client::now() + time_for_first_word;
         is_over_ = watch_.belief(election_) != nullptr;
         if (is_over_ || client::why_not_reachable(run_dir_)) return;
-        const auto answer = read_status(run_dir_, answer_timeout);
-        const auto* reply = std::get_if<StatusReply>(&answer);
-        const std::string why = reply == nullptr ? "" : why_unknown({&reply->status}, election_);
+        const auto reply = read_status(run_dir_, answer_timeout);
+        const std::string why = reply ? why_unknown({&reply->status}, election_) : "";
         if (!why.empty()) say_once(is_over_, why);
     }
 

@@ -62,11 +62,11 @@ bool names_election(const CLI::App& app) { return app.count("--election") + app.
 
 node::Config load_config(const std::string& file) {
     auto loaded = node::load(file);
-    if (const auto* errors = std::get_if<node::ConfigErrors>(&loaded)) {
-        for (const auto& error : *errors) std::fprintf(stderr, "%s\n", node::to_line(file, error).c_str());
+    if (!loaded) {
+        for (const auto& error : loaded.error()) std::fprintf(stderr, "%s\n", node::to_line(file, error).c_str());
         throw Failure{exit_bad_call, ""};
     }
-    return std::get<node::Config>(std::move(loaded));
+    return *std::move(loaded);
 }
 
 void require_mesh(const node::Config& config) {

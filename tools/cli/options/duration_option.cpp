@@ -9,10 +9,10 @@ namespace {
 
 protocol::Duration parse(const char* name, const std::string& text) {
     auto parsed = node::parse_duration(text);
-    if (const auto* refusal = std::get_if<node::Refusal>(&parsed)) {
-        throw CLI::ValidationError{name, "\"" + text + "\" " + refusal->why};
+    if (!parsed) {
+        throw CLI::ValidationError{name, "\"" + text + "\" " + parsed.error().why};
     }
-    return std::get<protocol::Duration>(parsed);
+    return *parsed;
 }
 
 }  // namespace
@@ -27,9 +27,8 @@ CLI::Option* add_duration(CLI::App& app, const char* name, std::optional<protoco
 
 CLI::Option* add_hold(CLI::App& app, std::optional<protocol::Duration>& target, const std::string& description) {
     return add_duration(app, "--for", target, description)->check([](const std::string& text) -> std::string {
-        const auto parsed = node::parse_duration(text);
-        const auto* hold = std::get_if<protocol::Duration>(&parsed);
-        if (hold == nullptr || *hold <= protocol::max_hold) return "";
+        const auto hold = node::parse_duration(text);
+        if (!hold || *hold <= protocol::max_hold) return "";
         return text + " is too long: the longest is " + node::to_text(protocol::max_hold);
     });
 }

@@ -4,7 +4,6 @@
 #include <cstdlib>
 #include <string>
 #include <string_view>
-#include <variant>
 
 #include "tools/cli/exit_status.hpp"
 #include "tools/run/say.hpp"
@@ -31,8 +30,7 @@ node::Endpoint parse_url(const std::string& origin, const std::string& url) {
     std::string place = url.starts_with(http) ? url.substr(http.size()) : "";
     if (place.ends_with('/')) place.pop_back();
     const bool has_port = place.contains(':') && !place.ends_with(']');
-    const auto parsed = node::parse_endpoint("tcp://" + place + (has_port ? "" : ":80"));
-    if (const auto* endpoint = std::get_if<node::Endpoint>(&parsed)) return *endpoint;
+    if (const auto endpoint = node::parse_endpoint("tcp://" + place + (has_port ? "" : ":80"))) return *endpoint;
     throw wrong(" is no URL of a voter: write http://HOST:PORT without a path, as in http://a:7180,http://b:7180");
 }
 

@@ -45,9 +45,8 @@ std::set<std::string> elections_of_worker(const std::filesystem::path& run_dir, 
 
 // Only a transfer and the drain of a worker go to another host.
 AwaitedWork awaited_work(const std::filesystem::path& run_dir, const protocol::ControlRequest& request) {
-    const auto answer = read_status(run_dir, answer_timeout);
-    const auto* reply = std::get_if<StatusReply>(&answer);
-    if (reply == nullptr) return {};
+    const auto reply = read_status(run_dir, answer_timeout);
+    if (!reply) return {};
     const protocol::Status& status = reply->status;
     const auto of_worker =
         request.type == "drain_worker" ? elections_of_worker(run_dir, request.target) : std::set<std::string>{};
@@ -72,15 +71,16 @@ AwaitedWork awaited_work(const std::filesystem::path& run_dir, const protocol::C
 
 }  // namespace
 
-std::variant<protocol::Frame, client::NoReply> ask_for_handover(const std::filesystem::path& run_dir,
-                                                                const protocol::ControlRequest& request,
-                                                                std::chrono::milliseconds timeout, bool adds_handover) {
+std::expected<protocol::Frame, client::NoReply> ask_for_handover(const std::filesystem::path& run_dir,
+                                                                 const protocol::ControlRequest& request,
+                                                                 std::chrono::milliseconds timeout,
+                                                                 bool adds_handover) {
     if (adds_handover) {
         const AwaitedWork work = awaited_work(run_dir, request);
         timeout += std::chrono::ceil<std::chrono::milliseconds>(work.longest + work.lease);
     }
     const protocol::Time began = client::now();
-    auto answer = std::async(std::launch::async, client::ask, run_dir, request, timeout);
+    auto answer = std::async(std::launch::async, &Source::ask, Source{run_dir}, request, timeout);
     for (auto pause = wait_in_silence; answer.wait_for(pause) != std::future_status::ready;
          pause = wait_between_lines) {
         const AwaitedWork work = awaited_work(run_dir, request);

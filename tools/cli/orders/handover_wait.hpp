@@ -2,18 +2,18 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
-#include <variant>
 
 #include "client/control.hpp"
 
 namespace bellwether::cli {
 
-// As client::ask(), and says on stderr which work it waits for. With `adds_handover`, the time that this work may take
+// As Source::ask(), and says on stderr which work it waits for. With `adds_handover`, the time that this work may take
 // to stop is added to the timeout.
-[[nodiscard]] std::variant<protocol::Frame, client::NoReply> ask_for_handover(const std::filesystem::path& run_dir,
-                                                                              const protocol::ControlRequest& request,
-                                                                              std::chrono::milliseconds timeout,
-                                                                              bool adds_handover);
+[[nodiscard]] std::expected<protocol::Frame, client::NoReply> ask_for_handover(const std::filesystem::path& run_dir,
+                                                                               const protocol::ControlRequest& request,
+                                                                               std::chrono::milliseconds timeout,
+                                                                               bool adds_handover);
 
 }  // namespace bellwether::cli

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include <poll.h>
@@ -58,11 +57,11 @@ protocol::Frame reply_to(const std::string& type, const OrderOptions& options) {
     const auto run_dir = daemon_for(options);
     const bool moves_work = type.starts_with("drain") || type == "transfer" || type == "stepdown";
     auto answer = moves_work ? ask_for_handover(run_dir, request, options.timeout, !options.has_timeout)
-                             : client::ask(run_dir, request, options.timeout);
-    if (const auto* none = std::get_if<client::NoReply>(&answer)) {
-        throw Failure{none->was_asked() ? exit_no : exit_no_daemon, none->text};
+                             : Source{run_dir}.ask(request, options.timeout);
+    if (!answer) {
+        throw Failure{answer.error().was_asked() ? exit_no : exit_no_daemon, answer.error().text};
     }
-    return std::get<protocol::Frame>(std::move(answer));
+    return *std::move(answer);
 }
 
 bool was_undrained(const OrderOptions& options) {
@@ -72,9 +71,8 @@ bool was_undrained(const OrderOptions& options) {
             return text_of(worker, "name") == options.target && !flag_of(worker, "draining");
         });
     }
-    const auto answer = read_status(locate_daemon(options.daemon), answer_timeout);
-    const auto* reply = std::get_if<StatusReply>(&answer);
-    return reply != nullptr && !reply->status.draining;
+    const auto reply = read_status(locate_daemon(options.daemon), answer_timeout);
+    return reply && !reply->status.draining;
 }
 
 // Whether a transfer was refused only because it came between two holders of a lock. A host cannot always tell a lock
@@ -82,9 +80,8 @@ bool was_undrained(const OrderOptions& options) {
 bool may_be_between_holders(const protocol::ControlReply& refusal, const OrderOptions& options) {
     const bool has_no_leader = refusal.reason == "unknown_leader" || refusal.reason == "not_leader";
     if (!has_no_leader && refusal.reason != "busy") return false;
-    const auto answer = read_status(daemon_for(options), answer_timeout, options.election);
-    const auto* reply = std::get_if<StatusReply>(&answer);
-    const protocol::ElectionStatus* election = reply == nullptr ? nullptr : reply->status.find(options.election);
+    const auto reply = read_status(daemon_for(options), answer_timeout, options.election);
+    const protocol::ElectionStatus* election = reply ? reply->status.find(options.election) : nullptr;
     return election != nullptr && election->candidate == protocol::Candidacy::session && !election->required &&
            election->service == protocol::Service::no && election->shards == 0 && !election->is_paused;
 }
@@ -142,8 +139,7 @@ protocol::Frame reply_after_job(const std::string& type, const OrderOptions& opt
             run::say_once(do_not_wait_for_yourself);
             if (client::now() >= look_at) {
                 look_at = client::now() + std::chrono::seconds{1};
-                const auto answer = read_status(daemon_for(options), answer_timeout);
-                if (const auto* known = std::get_if<StatusReply>(&answer)) {
+                if (const auto known = read_status(daemon_for(options), answer_timeout)) {
                     tell_of_inner_waits(known->status);
                     if (type == "drain") has_named_withheld = has_named_withheld || name_withheld_locks(known->status);
                 }
@@ -163,9 +159,8 @@ protocol::Frame with_word_on_set(protocol::Frame frame, const OrderOptions& opti
     const bool may_be_set = refusal && (refusal->reason == "unknown_election" || refusal->reason == "unknown_leader" ||
                                         refusal->reason == "not_leader");
     if (!may_be_set || options.election == protocol::ElectionName{}) return frame;
-    const auto answer = read_status(locate_any_daemon(options.daemon), answer_timeout);
-    const auto* reply = std::get_if<StatusReply>(&answer);
-    const protocol::ShardSet* set = reply == nullptr ? nullptr : reply->status.set_named(options.election);
+    const auto reply = read_status(locate_any_daemon(options.daemon), answer_timeout);
+    const protocol::ShardSet* set = reply ? reply->status.set_named(options.election) : nullptr;
     if (set == nullptr) return frame;
     refusal->text = ask_for_one_shard(set->name.str(), set->shards) + ", and `bellwether drain` moves all of a host";
     return protocol::encode_reply(*refusal);
@@ -252,8 +247,7 @@ int give_bare_order(const std::string& type, const OrderOptions& options) {
     const auto before =
         read_status(daemon_for(options), std::min<std::chrono::milliseconds>(answer_timeout, options.timeout));
     const int outcome = give_order(type, options);
-    if (const auto* reply = std::get_if<StatusReply>(&before))
-        name_work_that_stays(reply->status, type, options.target);
+    if (before) name_work_that_stays(before->status, type, options.target);
     return outcome;
 }
 

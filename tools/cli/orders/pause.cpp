@@ -4,7 +4,6 @@
 #include <optional>
 #include <set>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "client/clock.hpp"
@@ -84,8 +83,7 @@ protocol::ControlReply await_stop(const MeshOrder& order, const protocol::Electi
 
 // With --force, `pause indexer 1h` would pause both names until a resume.
 std::string advice_for_unknown(const protocol::ElectionName& name) {
-    if (std::holds_alternative<protocol::Duration>(node::parse_duration(name.str())))
-        return " To end the pause after that time, write --for " + name.str();
+    if (node::parse_duration(name.str())) return " To end the pause after that time, write --for " + name.str();
     return " Add --force for work that has not run yet, or for an idle lock that the mesh has forgotten";
 }
 
@@ -157,9 +155,8 @@ int run_resume(const MeshOrderOptions& options) {
 }
 
 std::string objection_to_duration(const std::string& text) {
-    const auto parsed = node::parse_duration(text);
-    const auto* hold = std::get_if<protocol::Duration>(&parsed);
-    if (hold == nullptr || (*hold >= 1s && *hold <= protocol::max_pause)) return "";
+    const auto hold = node::parse_duration(text);
+    if (!hold || (*hold >= 1s && *hold <= protocol::max_pause)) return "";
     return "a pause lasts from 1s to " + node::to_text(protocol::max_pause) + "; without --for it lasts until a resume";
 }
 

@@ -158,8 +158,7 @@ Secrets look_at_secrets(const node::Config& config, const std::string& node) {
         if (each.public_keys.empty() || (each.name != node && !is_here(file))) continue;
         const uid_t owner = expected_owner(file);
         const auto pair = node::read_key_pair_of(config, each, owner);
-        const auto* wrong = std::get_if<std::string>(&pair);
-        wrong == nullptr ? secrets.good.push_back(each.name) : node::report(secrets.errors, {}, *wrong);
+        pair ? secrets.good.push_back(each.name) : node::report(secrets.errors, {}, pair.error());
         if (each.name == node) secrets.user = owner;
     }
     return secrets;
@@ -174,8 +173,7 @@ void look_at_secret_of_workers(const node::Config& config, bool is_needed, Secre
     const auto pair = config.workers ? node::read_key_pair_of(
                                            config, {.name = name, .public_keys = config.workers->public_keys}, owner)
                                      : node::read_key_pair(file, owner);
-    const auto* wrong = std::get_if<std::string>(&pair);
-    wrong == nullptr ? secrets.good.push_back(name) : node::report(secrets.errors, {}, *wrong);
+    pair ? secrets.good.push_back(name) : node::report(secrets.errors, {}, pair.error());
     if (is_needed) secrets.user = owner;
 }
 
@@ -194,10 +192,9 @@ void warn_of_open_directory(node::Config& config) {
 // Does nothing if there is no state directory on this host, or if this user may not write to it.
 void warn_of_disk(node::Config& config, const std::string& directory) {
     using std::chrono::milliseconds;
-    const auto written = time_of_write(directory);
-    const auto* time = std::get_if<std::chrono::microseconds>(&written);
-    if (time == nullptr) {
-        const auto why = std::get<std::error_code>(written);
+    const auto time = time_of_write(directory);
+    if (!time) {
+        const std::error_code why = time.error();
         if (why != std::errc::no_space_on_device && why != std::errc::read_only_file_system) return;
         return node::report(config.warnings, {},
                             "cannot write to the state directory " + directory + ": " + why.message() +
@@ -344,8 +341,8 @@ int check_for_workers(const CheckOptions& options, const node::Config& config) {
 
 int run_check(const CheckOptions& options) {
     auto loaded = node::load(options.file);
-    if (const auto* errors = std::get_if<node::ConfigErrors>(&loaded)) return refuse(options, *errors);
-    auto& config = std::get<node::Config>(loaded);
+    if (!loaded) return refuse(options, loaded.error());
+    auto& config = *loaded;
     if (!config.collisions.empty()) return refuse(options, config.collisions);
     // Problems of this host are only warnings, because the file may be meant for other hosts or users.
     node::ConfigErrors here = node::errors_on_this_host(config);

@@ -212,7 +212,7 @@ void remove_priorities(Editor& editor, const Table& file, const std::string& nam
 
 std::string edited(std::string_view text, const ConfigEdit& edit) {
     const auto document = node::parse_document(text);
-    const auto& file = std::get<Table>(document);
+    const auto& file = document.value();
     Editor editor{text};
     if (edit.mode) set_mode(editor, file, *edit.mode);
     for (const auto& [name, endpoint] : edit.workers)
@@ -223,7 +223,7 @@ std::string edited(std::string_view text, const ConfigEdit& edit) {
 
 std::string with_node(std::string_view text, const std::vector<std::string>& lines) {
     const auto document = node::parse_document(text);
-    const auto& file = std::get<Table>(document);
+    const auto& file = document.value();
     const Value& last = list_of_nodes(file).back();
     Editor editor{text};
     if (editor.is_inline(last)) {
@@ -241,13 +241,13 @@ std::string with_node(std::string_view text, const std::vector<std::string>& lin
 std::string with_role(std::string_view text, const std::string& name, node::Role role) {
     const auto document = node::parse_document(text);
     Editor editor{text};
-    set_entry(editor, node_named(std::get<Table>(document), name), "role", node::quote(to_string(role)));
+    set_entry(editor, node_named(document.value(), name), "role", node::quote(to_string(role)));
     return editor.result();
 }
 
 std::string without_node(std::string_view text, const std::string& name, const std::string& comment) {
     const auto document = node::parse_document(text);
-    const auto& file = std::get<Table>(document);
+    const auto& file = document.value();
     const Value& table = node_named(file, name);
     Editor editor{text};
     editor.add_lines(editor.offset({table.place.line, 1}), {comment});
@@ -263,7 +263,7 @@ std::vector<std::string> voter_lines(const node::NodeConfig& voter) {
 
 std::string with_voter(std::string_view text, const node::NodeConfig& old, const node::NodeConfig& voter) {
     const auto document = node::parse_document(text);
-    const auto& file = std::get<Table>(document);
+    const auto& file = document.value();
     const Value& table = node_named(file, old.name);
     Editor editor{text};
     if (old.id != voter.id) set_entry(editor, table, "id", std::to_string(voter.id.value));
@@ -274,7 +274,7 @@ std::string with_voter(std::string_view text, const node::NodeConfig& old, const
 
 std::string without_voter(std::string_view text, const std::string& name) {
     const auto document = node::parse_document(text);
-    const Value& table = node_named(std::get<Table>(document), name);
+    const Value& table = node_named(document.value(), name);
     Editor editor{text};
     remove_value(editor, table.place, table, editor.is_inline(table));
     return editor.result();

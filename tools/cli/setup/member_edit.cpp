@@ -7,7 +7,6 @@
 #include <cstdio>
 #include <sstream>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "node/config/difference.hpp"
@@ -72,8 +71,8 @@ std::uint32_t usual_port(const node::Config& config, const std::string& address)
 
 Host host_to_add(const node::Config& config, const std::string& text, std::size_t id) {
     auto parsed = parse_host(text, id - 1);
-    if (const auto* refusal = std::get_if<node::Refusal>(&parsed)) throw Failure{exit_bad_call, refusal->why};
-    Host host = std::get<Host>(std::move(parsed));
+    if (!parsed) throw Failure{exit_bad_call, parsed.error().why};
+    Host host = *std::move(parsed);
     if (!node::is_name(host.name, node::max_node_name)) {
         throw Failure{exit_bad_call,
                       "the name " + node::quote(host.name) + " must be 1 to 32 of [a-zA-Z0-9_-]: write NAME=HOST"};
@@ -156,10 +155,11 @@ void MemberEdit::remove(const std::string& name, bool is_lost) {
 // ConfigErrors are told without their lines, because the user never sees this text.
 void MemberEdit::take(std::string text) {
     auto parsed = node::parse(text, config_.file, node::ephemeral_ports(), node::Keys::to_come);
-    if (const auto* errors = std::get_if<node::ConfigErrors>(&parsed)) {
-        throw Failure{exit_no, config_.file.string() + " is unchanged, as it would be wrong: " + errors->front().text};
+    if (!parsed) {
+        throw Failure{exit_no,
+                      config_.file.string() + " is unchanged, as it would be wrong: " + parsed.error().front().text};
     }
-    config_ = std::get<node::Config>(std::move(parsed));
+    config_ = *std::move(parsed);
     text_ = std::move(text);
 }
 

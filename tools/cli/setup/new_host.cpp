@@ -44,7 +44,7 @@ std::string node_name(const std::string& address) {
 }
 
 // CLI11 removes the outer brackets of "[fd00::1],[fd00::2]", so a single bracket is accepted, too.
-std::variant<Host, node::Refusal> parse_host(const std::string& text, std::size_t index) {
+node::Parsed<Host> parse_host(const std::string& text, std::size_t index) {
     const std::size_t equals = text.find('=');
     std::string address = equals == std::string::npos ? text : text.substr(equals + 1);
     if (address.starts_with('[')) address.erase(0, 1);
@@ -52,15 +52,15 @@ std::variant<Host, node::Refusal> parse_host(const std::string& text, std::size_
     const std::size_t colon =
         node::is_address(address) ? std::string::npos : address.find(':', bracket == std::string::npos ? 0 : bracket);
     const auto port = colon == std::string::npos ? 0U : parse_port(std::string_view{address}.substr(colon + 1));
-    if (!port) return node::Refusal{node::quote(text) + ": the port after the colon must be a number from 1 to 65534"};
+    if (!port) return node::refused(node::quote(text) + ": the port after the colon must be a number from 1 to 65534");
     address.resize(std::min({address.size(), bracket, colon}));
-    if (std::holds_alternative<node::Refusal>(node::parse_endpoint(endpoint(address, 1)))) {
-        return node::Refusal{node::quote(text) + " names no host: write names or addresses, with commas between them"};
+    if (!node::parse_endpoint(endpoint(address, 1))) {
+        return node::refused(node::quote(text) + " names no host: write names or addresses, with commas between them");
     }
     if (equals != std::string::npos) return Host{text.substr(0, equals), address, *port};
     if (address.ends_with(".toml") || address.ends_with(".conf") || address.ends_with(".cfg")) {
-        return node::Refusal{node::quote(text) + " names a file, not a host: with `init` write `> " + text +
-                             "`, and with `member` write `--mesh " + text + "`"};
+        return node::refused(node::quote(text) + " names a file, not a host: with `init` write `> " + text +
+                             "`, and with `member` write `--mesh " + text + "`");
     }
     if (is_localhost(address)) return Host{call_sign(index), "127.0.0.1", *port};
     return Host{node_name(address), address, *port};

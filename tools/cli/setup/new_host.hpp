@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "node/config/config_error.hpp"
@@ -18,7 +17,7 @@ struct Host {
 };
 
 // Parses [NAME=]ADDRESS[:PORT]. A node on localhost is named by its `index`: alpha, bravo and so on.
-[[nodiscard]] std::variant<Host, node::Refusal> parse_host(const std::string& text, std::size_t index);
+[[nodiscard]] node::Parsed<Host> parse_host(const std::string& text, std::size_t index);
 
 // Returns the host name without its domain, or for an address its digits, such as "10-0-0-1".
 [[nodiscard]] std::string node_name(const std::string& address);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "client/locate.hpp"
@@ -40,9 +39,8 @@ node::PresentMesh mesh_in(const protocol::Status& status, const node::Config& re
 std::optional<node::PresentMesh> running_mesh(const node::Config& read, const std::filesystem::path& run_dir) {
     for (const auto& directory : run_dir.empty() ? client::nodes_here() : client::nodes_below(run_dir)) {
         if (directory.parent_path().filename() != read.cluster) continue;
-        const auto answer = read_status(directory, answer_timeout);
-        const auto* reply = std::get_if<StatusReply>(&answer);
-        if (reply == nullptr || reply->status.cluster != read.cluster) continue;
+        const auto reply = read_status(directory, answer_timeout);
+        if (!reply || reply->status.cluster != read.cluster) continue;
         if (reply->status.voter_list.empty()) continue;  // A worker that no voter has answered yet.
         return mesh_in(reply->status, read);
     }

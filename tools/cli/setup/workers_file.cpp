@@ -25,7 +25,7 @@ constexpr std::string_view workers_file_comment =
 // As the file of the mesh has it, so that a relative path also holds on the workers.
 std::string secret_key_dir_in(std::string_view mesh_text) {
     const auto document = node::parse_document(mesh_text);
-    const node::Entry* security = std::get<node::Table>(document).find("security");
+    const node::Entry* security = document.value().find("security");
     const node::Entry* entry =
         security == nullptr ? nullptr : std::get<node::Table>(security->value.data).find("secret_key_dir");
     if (entry == nullptr) return node::Security{}.secret_key_dir.string();
@@ -50,18 +50,18 @@ bool has_voters_of(const Config& workers, const Config& mesh) {
 Config old_workers(const Config& mesh, const std::string& text) {
     const std::filesystem::path file = workers_file_of(mesh);
     auto parsed = node::parse(text, file, node::ephemeral_ports(), node::Keys::to_come);
-    if (const auto* errors = std::get_if<node::ConfigErrors>(&parsed)) {
-        throw Failure{exit_bad_call,
-                      node::to_line(file, errors->front()) + "; correct that file, or move it away to get a new one"};
+    if (!parsed) {
+        throw Failure{exit_bad_call, node::to_line(file, parsed.error().front()) +
+                                         "; correct that file, or move it away to get a new one"};
     }
-    if (!is_for_workers_of(std::get<Config>(parsed), mesh)) {
+    if (!is_for_workers_of(*parsed, mesh)) {
         throw Failure{exit_no, file.string() + " is not the file of the workers of " + node::quote(mesh.cluster) +
                                    ", and is kept: rename it, or give each mesh a folder of its own"};
     }
-    return std::get<Config>(std::move(parsed));
+    return *std::move(parsed);
 }
 
-bool is_toml(const std::string& text) { return std::holds_alternative<node::Table>(node::parse_document(text)); }
+bool is_toml(const std::string& text) { return node::parse_document(text).has_value(); }
 
 }  // namespace
 
@@ -96,18 +96,16 @@ std::string updated_workers_text(const Config& mesh, const std::string& text) {
         const NodeConfig* node = mesh.find(known.name);
         if (node == nullptr || !node->is_voter()) take(without_voter(updated, known.name));
     }
-    const auto parsed = node::parse(updated, old.file);
-    const auto* result = std::get_if<Config>(&parsed);
-    if (result == nullptr || !has_voters_of(*result, mesh)) throw give_up();
+    const auto result = node::parse(updated, old.file);
+    if (!result || !has_voters_of(*result, mesh)) throw give_up();
     return updated;
 }
 
 bool is_workers_file_outdated(const Config& mesh) {
     // Reading a pipe could block.
     if (std::error_code ignored; !std::filesystem::is_regular_file(workers_file_of(mesh), ignored)) return false;
-    const auto loaded = node::load(workers_file_of(mesh));
-    const auto* workers = std::get_if<Config>(&loaded);
-    return workers != nullptr && is_for_workers_of(*workers, mesh) && !has_voters_of(*workers, mesh);
+    const auto workers = node::load(workers_file_of(mesh));
+    return workers && is_for_workers_of(*workers, mesh) && !has_voters_of(*workers, mesh);
 }
 
 std::string step_to_update_workers(const Config& mesh) {

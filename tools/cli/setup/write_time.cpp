@@ -11,9 +11,9 @@
 
 namespace bellwether::cli {
 
-std::variant<std::chrono::microseconds, std::error_code> time_of_write(const std::filesystem::path& directory) {
+std::expected<std::chrono::microseconds, std::error_code> time_of_write(const std::filesystem::path& directory) {
     using Clock = std::chrono::steady_clock;
-    const auto failure = [] { return std::error_code{errno, std::generic_category()}; };
+    const auto failure = [] { return std::unexpected{std::error_code{errno, std::generic_category()}}; };
     const node::Descriptor file{::open(directory.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600)};
     if (!file) return failure();
     const std::array<char, 4096> page{};

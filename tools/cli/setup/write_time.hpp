@@ -2,14 +2,14 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <system_error>
-#include <variant>
 
 namespace bellwether::cli {
 
 // Returns the median of several writes to a temporary file in this directory, or why one failed.
-[[nodiscard]] std::variant<std::chrono::microseconds, std::error_code> time_of_write(
+[[nodiscard]] std::expected<std::chrono::microseconds, std::error_code> time_of_write(
     const std::filesystem::path& directory);
 
 }  // namespace bellwether::cli

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <string>
 #include <utility>
@@ -18,8 +19,8 @@ public:
     explicit Source(RemoteVoter voter) : daemon_{std::move(voter)} {}
 
     // As client::ask().
-    [[nodiscard]] std::variant<protocol::Frame, client::NoReply> ask(const protocol::ControlRequest& request,
-                                                                     std::chrono::milliseconds timeout) const;
+    [[nodiscard]] std::expected<protocol::Frame, client::NoReply> ask(const protocol::ControlRequest& request,
+                                                                      std::chrono::milliseconds timeout) const;
 
     // The run directory or the URL.
     [[nodiscard]] std::string place() const;

@@ -4,7 +4,6 @@
 #include <optional>
 #include <string>
 #include <utility>
-#include <variant>
 #include <vector>
 
 #include "node/config/config_error.hpp"
@@ -63,8 +62,8 @@ std::string as_text(const Status& status, const MeshForecast& forecast, const pr
 
 int run_forecast(const Source& source, const ForecastOptions& options) {
     const auto answer = read_status(source, options.timeout);
-    if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
-    Status status = std::get<StatusReply>(answer).status;
+    if (!answer) throw Failure{exit_no_daemon, answer.error().text};
+    Status status = answer->status;
     if (status.is_worker) throw Failure{exit_unknown, ask_a_voter(status, "does not know which other hosts may lead")};
     protocol::Findings faults = findings(status);
     std::erase_if(faults, [](const auto& finding) {

@@ -2,7 +2,6 @@
 #include <algorithm>
 #include <memory>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "protocol/base/advice.hpp"
@@ -85,8 +84,8 @@ void print_jobs(const StatusReply& reply, bool as_json) {
 
 int run_jobs(const Source& source, const JobsOptions& options) {
     const auto answer = read_status(source, options.timeout);
-    if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
-    const auto& reply = std::get<StatusReply>(answer);
+    if (!answer) throw Failure{exit_no_daemon, answer.error().text};
+    const auto& reply = *answer;
     const protocol::Status& status = reply.status;
     if (status.is_worker) throw Failure{exit_no, ask_a_voter(status, "knows only the jobs that it has called")};
     if (options.name.empty()) {

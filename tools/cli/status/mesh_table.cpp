@@ -61,7 +61,7 @@ Lines lines_of(const std::vector<Account>& accounts) {
             lines[status->name] = line_of(as_peer(*status), *status, wanted_voters);
         } else if (!lines.contains(account.node)) {
             lines[account.node].id = UINT64_MAX;
-            lines[account.node].state = {why_not_asked(std::get<client::NoReply>(account.answer)), Colour::doubtful};
+            lines[account.node].state = {why_not_asked(account.answer.error()), Colour::doubtful};
         }
     }
     return lines;

@@ -1,8 +1,8 @@
 // The nodes of a mesh side by side, each by its own word or, if it was not asked, by that of another one.
 #pragma once
 
+#include <expected>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "protocol/base/types.hpp"
@@ -13,12 +13,10 @@ namespace bellwether::cli {
 
 struct Account {
     std::string node;
-    std::variant<StatusReply, client::NoReply> answer;
+    std::expected<StatusReply, client::NoReply> answer;
 
-    [[nodiscard]] const protocol::Status* status() const {
-        const auto* reply = std::get_if<StatusReply>(&answer);
-        return reply == nullptr ? nullptr : &reply->status;
-    }
+    [[nodiscard]] const protocol::Status* status() const { return answer ? &answer->status : nullptr; }
+    [[nodiscard]] bool lacks_answer(client::NoReply::Why why) const { return !answer && answer.error().why == why; }
 };
 
 // Of the nodes that answered.

@@ -2,7 +2,6 @@
 
 #include <string>
 #include <utility>
-#include <variant>
 
 #include "client/control.hpp"
 #include "protocol/local/local_codec.hpp"
@@ -13,8 +12,8 @@ namespace bellwether::cli {
 
 Json ask_runs(const Source& source, const protocol::ElectionName& job, std::chrono::milliseconds timeout) {
     const auto answer = source.ask({.id = 1, .type = "runs", .election = job}, timeout);
-    if (const auto* none = std::get_if<client::NoReply>(&answer)) throw Failure{exit_no_daemon, none->text};
-    const auto text = protocol::to_json(std::get<protocol::Frame>(answer));
+    if (!answer) throw Failure{exit_no_daemon, answer.error().text};
+    const auto text = protocol::to_json(*answer);
     Json reply = Json::parse(text.value_or(""), nullptr, /*allow_exceptions=*/false);
     if (!reply.contains("runs")) throw Failure{exit_no, "the daemon at " + source.place() + " lists no runs"};
     for (const char* key : {"v", "type", "id"}) reply.erase(key);

@@ -15,23 +15,23 @@ Json StatusReply::json() const {
     return reply.contains("status") ? reply["status"] : Json::object();
 }
 
-std::variant<StatusReply, client::NoReply> read_status(const Source& source, std::chrono::milliseconds timeout,
-                                                       const std::optional<protocol::ElectionName>& only) {
+std::expected<StatusReply, client::NoReply> read_status(const Source& source, std::chrono::milliseconds timeout,
+                                                        const std::optional<protocol::ElectionName>& only) {
     const protocol::ControlRequest request{
         .id = 1, .type = "status", .election = only.value_or(protocol::ElectionName{}), .is_brief = only.has_value()};
     auto answer = source.ask(request, timeout);
-    if (auto* none = std::get_if<client::NoReply>(&answer)) return std::move(*none);
-    auto& frame = std::get<protocol::Frame>(answer);
+    if (!answer) return std::unexpected{std::move(answer).error()};
+    auto& frame = *answer;
     if (auto status = protocol::decode_status(frame)) return StatusReply{std::move(*status), std::move(frame)};
     const auto refusal = protocol::decode_reply(frame);
-    return client::NoReply{client::NoReply::Why::lost,
-                           "the daemon at " + source.place() + " did not answer with a status: " +
-                               (refusal ? refusal->text : protocol::to_json(frame).value_or("no msgpack"))};
+    return std::unexpected{client::NoReply{
+        client::NoReply::Why::lost, "the daemon at " + source.place() + " did not answer with a status: " +
+                                        (refusal ? refusal->text : protocol::to_json(frame).value_or("no msgpack"))}};
 }
 
-std::variant<StatusReply, client::NoReply> read_status(const std::filesystem::path& run_dir,
-                                                       std::chrono::milliseconds timeout,
-                                                       const std::optional<protocol::ElectionName>& only) {
+std::expected<StatusReply, client::NoReply> read_status(const std::filesystem::path& run_dir,
+                                                        std::chrono::milliseconds timeout,
+                                                        const std::optional<protocol::ElectionName>& only) {
     return read_status(Source{run_dir}, timeout, only);
 }
 

@@ -2,10 +2,10 @@
 #pragma once
 
 #include <chrono>
+#include <expected>
 #include <filesystem>
 #include <optional>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "client/control.hpp"
@@ -29,10 +29,10 @@ struct StatusReply {
 };
 
 // With `only`, the daemon leaves out all that is of other elections than this one and `default`.
-[[nodiscard]] std::variant<StatusReply, client::NoReply> read_status(
+[[nodiscard]] std::expected<StatusReply, client::NoReply> read_status(
     const std::filesystem::path& run_dir, std::chrono::milliseconds timeout,
     const std::optional<protocol::ElectionName>& only = {});
-[[nodiscard]] std::variant<StatusReply, client::NoReply> read_status(
+[[nodiscard]] std::expected<StatusReply, client::NoReply> read_status(
     const Source& source, std::chrono::milliseconds timeout, const std::optional<protocol::ElectionName>& only = {});
 
 // Returns "" if one of these nodes knows the election, or if there are no nodes; otherwise a sentence that lists the

@@ -7,7 +7,6 @@
 #include <filesystem>
 #include <random>
 #include <string>
-#include <variant>
 
 #include "tests/support/mesh_file.hpp"
 
@@ -128,19 +127,17 @@ election default candidate=node preempt=true preempt_delay=2s handover_timeout=1
 
 TEST(ConfigErrors, OfAFileThatCannotBeReadHaveNoPlace) {
     const auto missing = load(configs / "no-such-file.toml");
-    ASSERT_TRUE(std::holds_alternative<ConfigErrors>(missing));
-    EXPECT_EQ(std::get<ConfigErrors>(missing).front(),
-              (ConfigError{0, 0, "cannot be opened: No such file or directory", ENOENT}));
+    ASSERT_FALSE(missing);
+    EXPECT_EQ(missing.error().front(), (ConfigError{0, 0, "cannot be opened: No such file or directory", ENOENT}));
     const auto directory = load(configs);
-    ASSERT_TRUE(std::holds_alternative<ConfigErrors>(directory));
-    EXPECT_EQ(std::get<ConfigErrors>(directory).front(), (ConfigError{0, 0, "cannot be read: Is a directory", EISDIR}));
+    ASSERT_FALSE(directory);
+    EXPECT_EQ(directory.error().front(), (ConfigError{0, 0, "cannot be read: Is a directory", EISDIR}));
 }
 
 TEST(ConfigErrors, OfAFileTooLargeToBeAConfigurationEndTheReading) {
     const auto endless = load("/dev/zero");
-    ASSERT_TRUE(std::holds_alternative<ConfigErrors>(endless));
-    EXPECT_EQ(std::get<ConfigErrors>(endless).front(),
-              (ConfigError{0, 0, "is larger than 4 MiB, too large for a configuration"}));
+    ASSERT_FALSE(endless);
+    EXPECT_EQ(endless.error().front(), (ConfigError{0, 0, "is larger than 4 MiB, too large for a configuration"}));
 }
 
 // Whatever the bytes

@@ -16,11 +16,11 @@ constexpr std::string_view too_deep = "nested deeper than 32 levels: each dot of
 
 Table table_of(std::string_view text) {
     const auto document = parse_document(text);
-    if (const auto* error = std::get_if<ConfigError>(&document)) {
-        ADD_FAILURE() << to_line("text", *error);
+    if (!document) {
+        ADD_FAILURE() << to_line("text", document.error());
         return {};
     }
-    return std::get<Table>(document);
+    return document.value();
 }
 
 TEST(Documents, KnowWhereEachKeyAndValueStands) {
@@ -56,8 +56,8 @@ TEST(Documents, NameTheTypeOfEachValue) {
 
 TEST(Documents, WithASyntaxErrorAreThatErrorAlone) {
     const auto document = parse_document("a = 1\na = 2\nb =\n");
-    ASSERT_TRUE(std::holds_alternative<ConfigError>(document));
-    EXPECT_EQ(std::get<ConfigError>(document).line, 2);
+    ASSERT_FALSE(document);
+    EXPECT_EQ(document.error().line, 2);
 }
 
 TEST(Documents, AreRefusedWhereTheyWouldBeTooDeepToWalk) {
@@ -66,8 +66,8 @@ TEST(Documents, AreRefusedWhereTheyWouldBeTooDeepToWalk) {
         dots += ".a";
     }
     const auto document = parse_document("a = 1\n[b" + dots + "]\n");
-    ASSERT_TRUE(std::holds_alternative<ConfigError>(document));
-    EXPECT_EQ(std::get<ConfigError>(document), (ConfigError{2, 1, std::string{too_deep}}));
+    ASSERT_FALSE(document);
+    EXPECT_EQ(document.error(), (ConfigError{2, 1, std::string{too_deep}}));
 }
 
 // In brackets that are open across lines, as well.
@@ -77,8 +77,8 @@ TEST(Documents, AreRefusedWhereManyShortKeysNestTooDeep) {
         text += "b.b.b = [\n{";
     }
     const auto document = parse_document(text);
-    ASSERT_TRUE(std::holds_alternative<ConfigError>(document));
-    EXPECT_EQ(std::get<ConfigError>(document).text, too_deep);
+    ASSERT_FALSE(document);
+    EXPECT_EQ(document.error().text, too_deep);
 }
 
 // Whatever the string, a key behind it is seen for what it is: too deep, or not.
@@ -95,12 +95,12 @@ TEST(Documents, KnowWhereAStringEnds) {
         const std::string end = literal;
         for (auto left = random() % 6; left > 0; --left) literal += pieces.at(random() % pieces.size());
         literal += end;
-        if (!std::holds_alternative<Table>(parse_document("a = { b = " + literal + " }\n"))) continue;
+        if (!parse_document("a = { b = " + literal + " }\n").has_value()) continue;
         ++strings;
         const auto too_deep_behind = parse_document(("a = { b = " + literal).append(deep));
-        ASSERT_TRUE(std::holds_alternative<ConfigError>(too_deep_behind)) << literal;
-        EXPECT_EQ(std::get<ConfigError>(too_deep_behind).text, too_deep) << literal;
-        EXPECT_TRUE(std::holds_alternative<Table>(parse_document("a = { b = " + literal + ", d.d = 1 }\n"))) << literal;
+        ASSERT_FALSE(too_deep_behind) << literal;
+        EXPECT_EQ(too_deep_behind.error().text, too_deep) << literal;
+        EXPECT_TRUE(parse_document("a = { b = " + literal + ", d.d = 1 }\n").has_value()) << literal;
     }
     EXPECT_GT(strings, 1000);
 }
@@ -115,8 +115,7 @@ TEST(Documents, MayHaveAnyNumberOfDotsThatAreNotInKeys) {
 
 std::string wrong_with(std::string_view text) {
     const auto document = parse_document(text);
-    const auto* error = std::get_if<ConfigError>(&document);
-    return error == nullptr ? "nothing" : error->text;
+    return document ? "nothing" : document.error().text;
 }
 
 TEST(SyntaxErrors, OfATextWithoutQuotesSayThatItNeedsThem) {

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <sstream>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "protocol/base/params.hpp"
@@ -16,7 +15,7 @@ namespace {
 
 std::vector<std::uint8_t> encode(std::string_view toml, ConfigErrors& errors) {
     const auto document = parse_document(toml);
-    return encode_metadata(std::get<Table>(document), {1, 1}, errors);
+    return encode_metadata(document.value(), {1, 1}, errors);
 }
 
 std::string shown(const std::vector<std::uint8_t>& bytes) {

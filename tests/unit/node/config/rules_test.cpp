@@ -358,8 +358,7 @@ TEST(ConfigErrors, AreNoneWithAKeyForEachNodeInEveryModeOnAddressesThatAreOpen) 
 TEST(ConfigErrors, AreWithoutThoseThatKeysMendWhereKeysAreToCome) {
     const auto with_keys_to_come = [](const std::string& text) {
         const auto parsed = parse(text, "mesh.toml", ephemeral, Keys::to_come);
-        const auto* errors = std::get_if<ConfigErrors>(&parsed);
-        return errors == nullptr ? "" : lines_of(*errors);
+        return parsed ? "" : lines_of(parsed.error());
     };
     EXPECT_EQ(with_keys_to_come(std::string{two_kinds}), "");
     EXPECT_EQ(with_keys_to_come("security.mode = \"enforce\"\n" + std::string{two_kinds}), "");

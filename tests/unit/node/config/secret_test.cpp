@@ -40,10 +40,9 @@ protected:
     // Why it is refused; empty if it is not.
     [[nodiscard]] std::string refusal(uid_t owner = ::geteuid()) const {
         const auto pair = read_key_pair(file, owner);
-        const auto* why = std::get_if<std::string>(&pair);
-        if (why == nullptr) return "";
-        EXPECT_THAT(*why, HasSubstr(file.string() + ": "));
-        return *why;
+        if (pair) return "";
+        EXPECT_THAT(pair.error(), HasSubstr(file.string() + ": "));
+        return pair.error();
     }
 
     TemporaryDirectory directory;
@@ -55,9 +54,9 @@ TEST_F(ASecretFile, GivesTheSecretAndThePublicKeyThatBelongsToIt) {
     for (const char* end : {"\n", ""}) {
         write(keys.secret + end);
         const auto pair = read_key_pair(file, ::geteuid());
-        ASSERT_TRUE(std::holds_alternative<KeyPair>(pair));
-        EXPECT_EQ(std::get<KeyPair>(pair).secret.z85(), keys.secret);
-        EXPECT_EQ(std::get<KeyPair>(pair).public_key, keys.public_key);
+        ASSERT_TRUE(pair.has_value());
+        EXPECT_EQ(pair.value().secret.z85(), keys.secret);
+        EXPECT_EQ(pair.value().public_key, keys.public_key);
     }
 }
 
@@ -117,7 +116,7 @@ TEST_F(ASecretFile, MayHaveBlanksCrlfAndAByteOrderMark) {
     for (const std::string& content :
          {keys.secret + "\r\n", keys.secret + " \n\n", "\n\t" + keys.secret, "\xef\xbb\xbf" + keys.secret + "\r\n"}) {
         write(content);
-        EXPECT_TRUE(std::holds_alternative<KeyPair>(read_key_pair(file, ::geteuid()))) << content.size();
+        EXPECT_TRUE(read_key_pair(file, ::geteuid()).has_value()) << content.size();
     }
 }
 
@@ -150,12 +149,12 @@ TEST_F(ASecretFile, MustBelongToOneOfThePublicKeysOfTheNode) {
     write(keys.secret + "\n");
     self.public_keys = {new_keys().public_key, new_keys().public_key};
     const auto other = read_key_pair_of(config, self, ::geteuid());
-    ASSERT_TRUE(std::holds_alternative<std::string>(other));
-    EXPECT_EQ(std::get<std::string>(other), file.string() + ": its public key is " + quote(keys.public_key) +
-                                                ", which is no public_key of alpha in mesh.toml: add it there, or put "
-                                                "the secret of one that is there into the file");
+    ASSERT_FALSE(other);
+    EXPECT_EQ(other.error(), file.string() + ": its public key is " + quote(keys.public_key) +
+                                 ", which is no public_key of alpha in mesh.toml: add it there, or put "
+                                 "the secret of one that is there into the file");
     self.public_keys.push_back(keys.public_key);
-    EXPECT_TRUE(std::holds_alternative<KeyPair>(read_key_pair_of(config, self, ::geteuid())));
+    EXPECT_TRUE(read_key_pair_of(config, self, ::geteuid()).has_value());
 }
 
 TEST(ASecretKey, IsWipedWhenItIsMovedFrom) {

@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <variant>
-
 #include "tests/support/mesh_file.hpp"
 
 namespace bellwether::node {
@@ -12,7 +10,7 @@ namespace {
 TEST(ADraft, HasThePlacesOfValidValuesAndTheDefaultsOfOthers) {
     const auto document = parse_document(mesh_file::with("[timing]\nheartbeat = \"60ms\"\nlease = true\n"));
     ConfigErrors errors;
-    const Draft draft = read_sections(std::get<Table>(document), errors);
+    const Draft draft = read_sections(document.value(), errors);
     EXPECT_EQ(errors.size(), 1U);
     EXPECT_EQ(draft.places.heartbeat, (Place{19, 13}));
     EXPECT_EQ(draft.places.nodes.at(0).priority, (Place{5, 12}));

@@ -4,8 +4,6 @@
 #include <gtest/gtest.h>
 #include <unistd.h>
 
-#include <variant>
-
 #include "tests/support/mesh_file.hpp"
 
 namespace bellwether::node {
@@ -77,8 +75,8 @@ class SetupOfConfig : public ::testing::Test {
 protected:
     void SetUp() override {
         auto parsed = parse(mesh_text, "mesh.toml");
-        ASSERT_TRUE(std::holds_alternative<Config>(parsed));
-        config_ = std::get<Config>(std::move(parsed));
+        ASSERT_TRUE(parsed.has_value());
+        config_ = *std::move(parsed);
         setup_ = setup_of(config_, *config_.find("bravo"));
     }
     Config config_;

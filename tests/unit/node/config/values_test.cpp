@@ -15,18 +15,17 @@ using namespace std::chrono_literals;
 
 std::string refusal(std::string_view text) {
     const auto parsed = parse_duration(text);
-    const auto* refusal = std::get_if<Refusal>(&parsed);
-    return refusal == nullptr ? "" : refusal->why;
+    return parsed ? "" : parsed.error().why;
 }
 
 TEST(Durations, AreAWholeNumberAndAUnit) {
-    EXPECT_EQ(std::get<0>(parse_duration("50ms")), 50ms);
-    EXPECT_EQ(std::get<0>(parse_duration("2s")), 2s);
-    EXPECT_EQ(std::get<0>(parse_duration("0s")), 0s);
-    EXPECT_EQ(std::get<0>(parse_duration("7ns")), 7ns);
-    EXPECT_EQ(std::get<0>(parse_duration("7us")), 7us);
-    EXPECT_EQ(std::get<0>(parse_duration("3m")), 3min);
-    EXPECT_EQ(std::get<0>(parse_duration("24h")), 24h);
+    EXPECT_EQ(parse_duration("50ms").value(), 50ms);
+    EXPECT_EQ(parse_duration("2s").value(), 2s);
+    EXPECT_EQ(parse_duration("0s").value(), 0s);
+    EXPECT_EQ(parse_duration("7ns").value(), 7ns);
+    EXPECT_EQ(parse_duration("7us").value(), 7us);
+    EXPECT_EQ(parse_duration("3m").value(), 3min);
+    EXPECT_EQ(parse_duration("24h").value(), 24h);
 }
 
 TEST(Durations, MayBeWrittenAsForGoAndSystemd) {
@@ -35,7 +34,7 @@ TEST(Durations, MayBeWrittenAsForGoAndSystemd) {
         {"1h 30min", 90min}, {"2 hours", 2h},          {"1.5s", 1500ms},
         {".25d", 6h},        {"1w1d", 192h},           {"10sec", 10s},
         {"3\u00b5s", 3us},   {"1h0m0.001s", 1h + 1ms}, {"0.1234567899s", 123'456'789ns}};
-    for (const auto& [text, duration] : cases) EXPECT_EQ(std::get<0>(parse_duration(text)), duration) << text;
+    for (const auto& [text, duration] : cases) EXPECT_EQ(parse_duration(text).value(), duration) << text;
 }
 
 TEST(Durations, WithoutAUnitAreRefusedWithTheStringsThatWouldBeRight) {
@@ -71,21 +70,19 @@ TEST(Durations, AreShownInTheLargestUnitThatLeavesThemWhole) {
 
 TEST(Durations, AreReadBackAsTheyAreShown) {
     for (std::int64_t ns = 1; ns < std::int64_t{1} << 60; ns = ns * 3 + 1) {
-        EXPECT_EQ(std::get<0>(parse_duration(to_text(protocol::Duration{ns}))).count(), ns);
+        EXPECT_EQ(parse_duration(to_text(protocol::Duration{ns})).value().count(), ns);
     }
 }
 
 // As it is read back, or why not.
 std::string read(std::string_view text) {
     const auto parsed = parse_endpoint(text);
-    const auto* refusal = std::get_if<Refusal>(&parsed);
-    return refusal == nullptr ? std::get<Endpoint>(parsed).str() : refusal->why;
+    return parsed ? parsed->str() : parsed.error().why;
 }
 
 std::string bound(std::string_view text) {
     const auto parsed = parse_bind(text);
-    const auto* refusal = std::get_if<Refusal>(&parsed);
-    return refusal == nullptr ? std::get<Endpoint>(parsed).str() : refusal->why;
+    return parsed ? parsed->str() : parsed.error().why;
 }
 
 TEST(Endpoints, AreAnAddressOrAHostNameAndAPort) {
@@ -93,7 +90,7 @@ TEST(Endpoints, AreAnAddressOrAHostNameAndAPort) {
     EXPECT_EQ(read("tcp://db-1.example.org:1"), "tcp://db-1.example.org:1");
     EXPECT_EQ(read("tcp://[::1]:65535"), "tcp://[::1]:65535");
     EXPECT_EQ(read("tcp://db1.example.org.:7101"), "tcp://db1.example.org.:7101");
-    EXPECT_EQ(std::get<Endpoint>(parse_endpoint("tcp://[::1]:7101")), (Endpoint{"::1", 7101}));
+    EXPECT_EQ(parse_endpoint("tcp://[::1]:7101").value(), (Endpoint{"::1", 7101}));
 }
 
 TEST(Endpoints, OfOneIPv6AddressAreEqualHoweverItIsWritten) {

@@ -11,17 +11,16 @@ namespace session = protocol::session;
 
 std::string error_in(const Query& query, std::string_view body) {
     const auto read = read_campaign(query, body);
-    const auto* error = std::get_if<Mistake>(&read);
-    return error == nullptr ? "" : error->text;
+    return read ? "" : read.error().text;
 }
 
 TEST(ACampaignOverHttp, HasAPriorityMetadataAndForks) {
-    const auto campaign = std::get<session::Campaign>(read_campaign({{"priority", "5"}, {"forks", "1"}}, R"({"a":1})"));
+    const auto campaign = read_campaign({{"priority", "5"}, {"forks", "1"}}, R"({"a":1})").value();
     EXPECT_EQ(campaign.priority, protocol::Priority{5});
     EXPECT_TRUE(campaign.forks);
     EXPECT_FALSE(campaign.news);
     EXPECT_EQ(campaign.metadata, (std::vector<std::uint8_t>{0x81, 0xa1, 'a', 1}));
-    EXPECT_EQ(std::get<session::Campaign>(read_campaign({}, "")), session::Campaign{.news = false});
+    EXPECT_EQ(read_campaign({}, "").value(), session::Campaign{.news = false});
 }
 
 TEST(ACampaignOverHttp, WithAnErrorIsAnsweredByWhatIsRight) {
@@ -35,7 +34,7 @@ TEST(ACampaignOverHttp, WithAnErrorIsAnsweredByWhatIsRight) {
 }
 
 TEST(ACampaignOverHttp, ForALockHasPriorityOneAndIsNoJobOrShard) {
-    const auto campaign = std::get<session::Campaign>(read_campaign({{"lock", "1"}, {"forks", "1"}}, ""));
+    const auto campaign = read_campaign({{"lock", "1"}, {"forks", "1"}}, "").value();
     EXPECT_TRUE(campaign.is_lock && campaign.forks);
     EXPECT_EQ(campaign.priority, protocol::Priority{1});
     EXPECT_EQ(error_in({{"lock", "1"}, {"priority", "1"}}, ""), "");
@@ -47,8 +46,8 @@ TEST(ACampaignOverHttp, ForALockHasPriorityOneAndIsNoJobOrShard) {
 }
 
 TEST(ACampaignOverHttp, TellsAnUnknownParameterFromAWrongValue) {
-    EXPECT_EQ(std::get<Mistake>(read_campaign({{"prio", "1"}}, "")).code, "unknown_parameter");
-    EXPECT_EQ(std::get<Mistake>(read_campaign({{"priority", "1001"}}, "")).code, "bad_request");
+    EXPECT_EQ(read_campaign({{"prio", "1"}}, "").error().code, "unknown_parameter");
+    EXPECT_EQ(read_campaign({{"priority", "1001"}}, "").error().code, "bad_request");
 }
 
 TEST(TheLinesOfALead, TellTheDeadlineByBothClocks) {

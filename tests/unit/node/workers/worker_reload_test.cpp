@@ -22,7 +22,7 @@ protected:
         std::filesystem::create_directory(folder.path() / "keys");
         tests::write_secret(folder.path() / "keys", "workers", key);
         std::ofstream{file} << mesh_file::of_workers();
-        reload.emplace(std::get<Config>(load(file)), key.public_key);
+        reload.emplace(load(file).value(), key.public_key);
     }
 
     protocol::ControlReply reply_after(const std::string& text) {

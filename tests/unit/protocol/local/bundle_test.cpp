@@ -26,7 +26,7 @@ Frame bundle_frame(std::string_view type, const Write& write) {
 
 TEST(ABundle, IsReadAsItWasWritten) {
     const Bundle bundle{bundling_daemon, std::vector<std::uint64_t>(max_shards, UINT64_MAX)};
-    EXPECT_EQ(std::get<Bundle>(decode_bundle(encode_bundle(bundle)).value()), bundle);
+    EXPECT_EQ(decode_bundle(encode_bundle(bundle)).value().value(), bundle);
     const Extensions extensions{{{7, Token{1001}, Time{Duration{50}}}, {9, Token{2003}, Time{Duration{60}}}},
                                 Time{Duration{10}}};
     for (const ToBundle& message : {ToBundle{Bundled{{7, 9}}}, ToBundle{Bundled{}}, ToBundle{extensions}}) {
@@ -46,7 +46,7 @@ TEST(ABundle, WithAWrongListIsRefusedWithWhatWouldBeRight) {
           bundle_frame("bundle", [](MapWriter& /*map*/) {}),
           bundle_frame("bundle", [](MapWriter& map) { map.field("sessions", std::uint64_t{7}); }),
           bundle_frame("bundle", [](MapWriter& map) { map.list("sessions", std::vector<std::string_view>{"7"}); })}) {
-        EXPECT_TRUE(std::get<BadRequest>(decode_bundle(frame).value()).text.starts_with("sessions must be a list"));
+        EXPECT_TRUE(decode_bundle(frame).value().error().text.starts_with("sessions must be a list"));
     }
     EXPECT_FALSE(decode_bundle(encode(Alive{})));
 }

@@ -77,8 +77,7 @@ Frame bare(std::string_view type) {
 
 std::string complaint(const Frame& frame) {
     const auto decoded = decode_from_process(frame);
-    const auto* bad = decoded ? std::get_if<BadRequest>(&*decoded) : nullptr;
-    return bad == nullptr ? "" : bad->text;
+    return !decoded || *decoded ? "" : decoded->error().text;
 }
 
 template <class Write>
@@ -91,8 +90,8 @@ std::string json(const Frame& frame) { return to_json(frame).value_or(""); }
 TEST(ProcessMessages, AreDecodedToTheSame) {
     for (const FromProcess& message : one_of_each_process_message()) {
         const auto decoded = decode_from_process(encode(message));
-        ASSERT_TRUE(decoded && std::holds_alternative<FromProcess>(*decoded)) << message.index();
-        EXPECT_EQ(std::get<FromProcess>(*decoded), message);
+        ASSERT_TRUE(decoded && decoded->has_value()) << message.index();
+        EXPECT_EQ(decoded->value(), message);
     }
 }
 
@@ -143,12 +142,12 @@ TEST(ProcessMessages, ARequestOfPeopleIsNone) {
 TEST(ProcessMessages, AnUnknownKeyIsIgnored) {
     const auto decoded = decode_from_process(frame_of("alive", [](MapWriter& map) { map.field("new", true); }));
     ASSERT_TRUE(decoded);
-    EXPECT_EQ(std::get<FromProcess>(*decoded), FromProcess{Alive{}});
+    EXPECT_EQ(decoded->value(), FromProcess{Alive{}});
 }
 
 TEST(ProcessMessages, ACampaignSaysWhetherTheCheckPasses) {
     const Campaign campaign{.condition{.health = Health::unsure, .text = ""}};
-    EXPECT_EQ(std::get<FromProcess>(*decode_from_process(encode(FromProcess{campaign}))), FromProcess{campaign});
+    EXPECT_EQ((*decode_from_process(encode(FromProcess{campaign}))).value(), FromProcess{campaign});
     EXPECT_EQ(complaint("alive", [](MapWriter& map) { map.field("health", std::string_view{"well"}); }),
               "health must be passes, unsure or fails");
     EXPECT_EQ(complaint("alive",
@@ -226,8 +225,8 @@ TEST(ProcessMessages, MetadataIsASmallMapOfTexts) {
 
 TEST(ProcessMessages, ABadOneIsAnsweredByItsId) {
     const auto decoded = decode_from_process(frame_of("holds", [](MapWriter& map) { map.field("id", 42U); }));
-    ASSERT_TRUE(decoded && std::holds_alternative<BadRequest>(*decoded));
-    EXPECT_EQ(std::get<BadRequest>(*decoded).id, 42U);
+    ASSERT_TRUE(decoded && !decoded->has_value());
+    EXPECT_EQ(decoded->error().id, 42U);
 }
 
 TEST(NodeMessages, AreDecodedToTheSameAndSayWhichLifeOfTheNodeSpeaks) {
@@ -355,7 +354,7 @@ TEST(SessionCodec, TheWordsOfAScheduledJobAreReadBackAndWrongSlotsRefused) {
     EXPECT_EQ(json(encode(said.front())),
               R"({"v":1,"type":"campaign","election":"default","once_per":86400,"time":3600,"utc_offset":-28800})");
     for (const FromProcess& message : said) {
-        EXPECT_EQ(std::get<FromProcess>(decode_from_process(encode(message)).value()), message);
+        EXPECT_EQ(decode_from_process(encode(message)).value().value(), message);
     }
     for (const FromNode& message : std::vector<FromNode>{
              Joined{1, time}, Joined{.session = 1, .slot = time, .again = true},
@@ -363,7 +362,7 @@ TEST(SessionCodec, TheWordsOfAScheduledJobAreReadBackAndWrongSlotsRefused) {
         EXPECT_EQ(decode_from_node(encode(message, life)).value().message, message);
     }
     for (const Once& wrong : {Once{hours{0}}, Once{hours{5}}, Once{hours{24}, time, hours{19}}}) {
-        EXPECT_TRUE(std::holds_alternative<BadRequest>(decode_from_process(encode(Campaign{.once = wrong})).value()));
+        EXPECT_TRUE(!decode_from_process(encode(Campaign{.once = wrong})).value().has_value());
     }
 }
 

@@ -9,7 +9,6 @@
 #include <filesystem>
 #include <fstream>
 #include <string>
-#include <variant>
 #include <vector>
 
 #include "node/config/secret.hpp"
@@ -76,7 +75,7 @@ TEST_F(KeygenSteps, GiveEachNodeAPairThatTheDaemonTakes) {
     EXPECT_EQ(config.security.mode, node::SecurityMode::enforce);
     for (const node::NodeConfig& node : config.nodes) {
         const auto pair = node::read_key_pair_of(config, node, ::geteuid());
-        EXPECT_TRUE(std::holds_alternative<node::KeyPair>(pair)) << std::get<std::string>(pair);
+        EXPECT_TRUE(pair.has_value()) << pair.error();
     }
     struct stat status{};
     ASSERT_EQ(::stat(keys.c_str(), &status), 0);
@@ -144,7 +143,7 @@ TEST_F(KeygenSteps, RotateAKeyInThreeStepsEachOfWhichMayBeTakenTwice) {
 
     EXPECT_TRUE(use_new_keys(all, {"alpha"}).is_changed);
     const auto pair = node::read_key_pair(secret("alpha"), ::geteuid());
-    EXPECT_EQ(std::get<node::KeyPair>(pair).public_key, both.back());
+    EXPECT_EQ(pair.value().public_key, both.back());
     EXPECT_FALSE(std::filesystem::exists(secret("alpha").string() + ".next"));
     EXPECT_FALSE(use_new_keys(all, {"alpha"}).is_changed);
     // Start from the beginning, like a script that was interrupted.
@@ -265,7 +264,7 @@ TEST_F(KeygenSteps, BeginAgainAfterTheNewSecretWasLost) {
     std::filesystem::remove(secret("alpha").string() + ".next");
     // Nothing has changed for the node, because its secret key belongs to a listed public key.
     const auto pair = node::read_key_pair(secret("alpha"), ::geteuid());
-    EXPECT_EQ(std::get<node::KeyPair>(pair).public_key, old);
+    EXPECT_EQ(pair.value().public_key, old);
     EXPECT_FALSE(add_new_keys(all, {"alpha"}).is_changed) << "it cannot know that the secret is nowhere";
     EXPECT_THAT(refusal_of([](KeyedMesh& mesh) { return use_new_keys(mesh, {"alpha"}); }), HasSubstr("is lost"));
     EXPECT_NE(refusal_of([](KeyedMesh& mesh) { return drop_old_keys(mesh, {"alpha"}); }), "");

@@ -5,7 +5,6 @@
 
 #include <filesystem>
 #include <string>
-#include <variant>
 
 #include "node/config/secret.hpp"
 #include "tests/support/surroundings.hpp"
@@ -20,8 +19,8 @@ TEST(NewSecret, IsOneThatTheDaemonTakes) {
     const std::filesystem::path file = directory.path() / std::string{"alpha.secret"};
     const std::string public_key = create_secret(file);
     const auto pair = node::read_key_pair(file, ::geteuid());
-    ASSERT_TRUE(std::holds_alternative<node::KeyPair>(pair)) << std::get<std::string>(pair);
-    EXPECT_EQ(std::get<node::KeyPair>(pair).public_key, public_key);
+    ASSERT_TRUE(pair.has_value()) << pair.error();
+    EXPECT_EQ(pair.value().public_key, public_key);
     EXPECT_EQ(std::filesystem::file_size(file), 41U);
 }
 
@@ -30,7 +29,7 @@ TEST(NewSecret, HasNothingThatAShellOrATemplateExpands) {
     for (int i = 0; i < 20; ++i) {
         const std::filesystem::path file = directory.path() / std::to_string(i);
         const std::string public_key = create_secret(file);
-        const std::string secret = std::get<node::KeyPair>(node::read_key_pair(file, ::geteuid())).secret.z85();
+        const std::string secret = node::read_key_pair(file, ::geteuid()).value().secret.z85();
         EXPECT_EQ((public_key + secret).find_first_of("${`\\"), std::string::npos);
     }
 }

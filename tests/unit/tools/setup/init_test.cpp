@@ -2,7 +2,6 @@
 
 #include <chrono>
 #include <string>
-#include <variant>
 
 #include <CLI/CLI.hpp>
 
@@ -19,11 +18,11 @@ Outcome init(const std::string& arguments) { return called(add_init, "init " + a
 node::Config config_of(const Outcome& outcome) {
     EXPECT_EQ(outcome.exit_status, 0) << outcome.err;
     const auto parsed = node::parse(outcome.out, "mesh.toml", node::ephemeral_ports(), node::Keys::to_come);
-    if (const auto* errors = std::get_if<node::ConfigErrors>(&parsed)) {
-        ADD_FAILURE() << to_line("mesh.toml", errors->front()) << '\n' << outcome.out;
+    if (!parsed) {
+        ADD_FAILURE() << to_line("mesh.toml", parsed.error().front()) << '\n' << outcome.out;
         return {};
     }
-    return std::get<node::Config>(parsed);
+    return parsed.value();
 }
 
 std::string nodes_of(const node::Config& config) {
@@ -99,8 +98,8 @@ TEST(Init, LeadsHostsThatOthersCanReachToAClosedMesh) {
               "to the others\n");
     // A daemon refuses the file until it has keys.
     const auto parsed = node::parse(outcome.out, "mesh.toml");
-    ASSERT_TRUE(std::holds_alternative<node::ConfigErrors>(parsed));
-    EXPECT_NE(std::get<node::ConfigErrors>(parsed).front().text.find("keygen --mesh"), std::string::npos);
+    ASSERT_FALSE(parsed);
+    EXPECT_NE(parsed.error().front().text.find("keygen --mesh"), std::string::npos);
 }
 
 TEST(Init, WritesTheLeaseOfTheNetwork) {

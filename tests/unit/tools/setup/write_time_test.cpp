@@ -10,11 +10,10 @@ namespace {
 TEST(TimeOfAWrite, IsMeasuredWhereThisUserMayWriteAndLeavesNothing) {
     const tests::TemporaryDirectory directory;
     const auto time = time_of_write(directory.path());
-    ASSERT_TRUE(std::holds_alternative<std::chrono::microseconds>(time));
-    EXPECT_GT(std::get<std::chrono::microseconds>(time).count(), 0);
+    ASSERT_TRUE(time.has_value());
+    EXPECT_GT(time.value().count(), 0);
     EXPECT_TRUE(std::filesystem::is_empty(directory.path()));
-    EXPECT_EQ(std::get<std::error_code>(time_of_write(directory.path() / "missing")),
-              std::errc::no_such_file_or_directory);
+    EXPECT_EQ(time_of_write(directory.path() / "missing").error(), std::errc::no_such_file_or_directory);
 }
 
 }  // namespace

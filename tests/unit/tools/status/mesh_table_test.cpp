@@ -13,7 +13,7 @@ using protocol::seen_peer;
 using Why = client::NoReply::Why;
 
 Account answers(const protocol::Status& status) { return {status.name, StatusReply{as_received(status)}}; }
-Account fails(const std::string& node, Why why) { return {node, client::NoReply{why, "no"}}; }
+Account fails(const std::string& node, Why why) { return {node, std::unexpected{client::NoReply{why, "no"}}}; }
 
 Account names(const std::string& node, const std::string& leader) {
     protocol::Status status = seen_mesh();
