@@ -51,8 +51,8 @@ Findings look_below(const fs::path& dir) {
     if (!start.has_filename()) start = start.parent_path();
     Findings found;
     collect(start, max_depth, found);
-    std::sort(found.nodes.begin(), found.nodes.end());
-    std::sort(found.closed.begin(), found.closed.end());
+    std::ranges::sort(found.nodes);
+    std::ranges::sort(found.closed);
     return found;
 }
 
@@ -117,8 +117,8 @@ std::vector<fs::path> trial_bases() {
 }
 
 bool are_of_one_mesh(const std::vector<fs::path>& nodes) {
-    return std::all_of(nodes.begin(), nodes.end(),
-                       [&](const fs::path& node) { return node.parent_path() == nodes.front().parent_path(); });
+    return std::ranges::all_of(nodes,
+                               [&](const fs::path& node) { return node.parent_path() == nodes.front().parent_path(); });
 }
 
 bool is_silent(const fs::path& run_dir) { return why_not_reachable(run_dir).has_value(); }
@@ -160,7 +160,7 @@ std::variant<fs::path, NotFound> locate(const Wanted& wanted) {
         for (fs::path& run_dir : found.nodes) {
             if (is_wanted(run_dir, wanted)) candidates.push_back(std::move(run_dir));
         }
-        closed.insert(closed.end(), found.closed.begin(), found.closed.end());
+        closed.append_range(found.closed);
     };
     for (const fs::path& base : bases) look(base);
     if (!wanted.run_dir && candidates.empty() && closed.empty()) {
@@ -172,8 +172,7 @@ std::variant<fs::path, NotFound> locate(const Wanted& wanted) {
     }
     if (!candidates.empty()) return several(candidates, wanted);
     // If the node's own directory may not be read, return it: a request to it fails with the right explanation.
-    const auto likely =
-        std::find_if(closed.begin(), closed.end(), [&](const fs::path& dir) { return is_wanted(dir, wanted); });
+    const auto likely = std::ranges::find_if(closed, [&](const fs::path& dir) { return is_wanted(dir, wanted); });
     if (wanted.cluster && wanted.node) {
         if (likely != closed.end()) return *likely;
         return fs::path{protocol::run_directory(bases.front().string(), *wanted.cluster, *wanted.node)};

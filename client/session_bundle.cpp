@@ -2,6 +2,7 @@
 
 #include <chrono>
 #include <exception>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <variant>
@@ -78,7 +79,7 @@ void SessionBundle::disconnect() {
 
 void SessionBundle::on(const protocol::session::Bundled& bundled) {
     unanswered_ = 0;
-    const std::set<std::uint64_t> confirmed{bundled.sessions.begin(), bundled.sessions.end()};
+    const std::set<std::uint64_t> confirmed{std::from_range, bundled.sessions};
     for (const auto& [session, on_extended] : members_) {
         session->rely_on_bundle(can_list(*session) && confirmed.contains(*session->number_in_bundle()));
     }

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cerrno>
+#include <ranges>
 #include <span>
 #include <string>
 
@@ -87,7 +88,7 @@ std::optional<News> Watch::take(const zmq::message_t& body) {
     }
     if (!beliefs_.contains(announcement->election)) make_room();
     const Time received = now();
-    protocol::Frame copy{frame.begin(), frame.end()};  // First: the belief reports a change only once.
+    protocol::Frame copy{std::from_range, frame};  // First: the belief reports a change only once.
     const Belief::Effect effect = beliefs_[announcement->election].belief.hear(*announcement, received);
     if (effect == Belief::Effect::outdated) return std::nullopt;
     const bool changed = effect == Belief::Effect::changed;

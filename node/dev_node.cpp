@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <fstream>
+#include <ranges>
 #include <stdexcept>
 #include <system_error>
 #include <utility>
@@ -48,10 +49,10 @@ std::filesystem::path make_own_run_base(const Surroundings& surroundings, const 
     fs::path base = run_base_of({.state = {}, .run = named}, surroundings);
     const fs::path real = fs::weakly_canonical(base);
     const auto signs = protocol::signs_of_real_mesh(surroundings.uid, surroundings.xdg_runtime_dir);
-    std::vector<fs::path> searched{signs.begin(), signs.end()};
+    std::vector<fs::path> searched{std::from_range, signs};
     searched.push_back(usual_base(surroundings));
     for (const fs::path& place : searched) {
-        if (std::mismatch(place.begin(), place.end(), real.begin(), real.end()).first != place.end()) continue;
+        if (std::ranges::mismatch(place, real).in1 != place.end()) continue;
         throw WrongCall(fmt::format("programs look for another daemon in {}: give --dev a --run-dir outside of that",
                                     place.string()));
     }

@@ -83,7 +83,7 @@ void make_run_directory(const fs::path& directory, const Local& local) {
 
 void claim_fallback_base(const fs::path& directory, const Surroundings& surroundings) {
     const fs::path base = "/tmp/bellwether-" + std::to_string(surroundings.uid);
-    if (std::mismatch(base.begin(), base.end(), directory.begin(), directory.end()).first != base.end()) return;
+    if (std::ranges::mismatch(base, directory).in1 != base.end()) return;
     claim_private_directory(base, surroundings.uid, "set XDG_RUNTIME_DIR or give --run-dir");
 }
 

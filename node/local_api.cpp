@@ -71,7 +71,7 @@ std::set<std::string> names_of(const Config& config, const NodeConfig& self) {
     ::gethostname(host.data(), host.size() - 1);
     std::set<std::string> names(config.http_names.begin(), config.http_names.end());
     for (std::string name : {self.name, self.heartbeat.host, self.vote.host, std::string{host.data()}}) {
-        std::transform(name.begin(), name.end(), name.begin(), [](unsigned char c) { return std::tolower(c); });
+        std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::tolower(c); });
         names.insert(name.substr(0, name.find('.')));
         names.insert(std::move(name));
     }
@@ -211,7 +211,7 @@ void LocalApi::reply(std::uint64_t caller, const protocol::Frame& frame) {
 
 void LocalApi::reply(StatusAsked asked, protocol::Status status, std::vector<protocol::Counter> counters) {
     const std::vector<protocol::Counter> own = this->counters();
-    counters.insert(counters.end(), own.begin(), own.end());
+    counters.append_range(own);
     thread_.post([this, asked, status = std::move(status), counters = std::move(counters)]() mutable {
         for (const protocol::Counter& counter : sessions_.counters()) counters.push_back(counter);
         http_.show(status, counters);

@@ -344,7 +344,7 @@ std::vector<protocol::Counter> Loop::counters() const {
     std::vector<protocol::Counter> all = times_.counters();
     all.push_back({"loop_long_pauses", long_pauses_});
     const std::vector<protocol::Counter> of_station = parts_.station.counters();
-    all.insert(all.end(), of_station.begin(), of_station.end());
+    all.append_range(of_station);
     return all;
 }
 

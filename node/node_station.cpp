@@ -1,6 +1,7 @@
 #include "node/node_station.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <variant>
@@ -22,9 +23,8 @@ namespace {
 
 // The list changes by one voter at a time, so it may still lack some voters of the file.
 void log_list_of_voters(const std::vector<protocol::NodeId>& voters, const Reload& reload) {
-    std::vector<std::string> names;
-    names.reserve(voters.size());
-    for (const protocol::NodeId voter : voters) names.push_back(reload.name_of(voter));
+    const auto name_of = [&](protocol::NodeId voter) { return reload.name_of(voter); };
+    auto names = voters | std::views::transform(name_of) | std::ranges::to<std::vector>();
     std::vector<std::string> missing;
     const Config config = reload.config();
     for (const NodeConfig& node : config.nodes) {
@@ -189,7 +189,7 @@ void NodeStation::add_connections_to(protocol::Status& status) const {
     // Observers with endpoints are only listened to in case they know of newer voters.
     std::erase_if(status.peers, [&](const protocol::PeerStatus& peer) {
         const auto& wanted = status.wanted_voters;
-        return !peer.voter && std::find(wanted.begin(), wanted.end(), peer.id) == wanted.end();
+        return !peer.voter && !std::ranges::contains(wanted, peer.id);
     });
     for (protocol::PeerStatus& peer : status.peers) {
         if (const auto safety = parts_.transport.safety_of(peer.id)) {
@@ -206,7 +206,7 @@ void NodeStation::add_connections_to(protocol::Status& status) const {
 std::vector<protocol::Counter> NodeStation::counters() const {
     std::vector<protocol::Counter> all = parts_.store.counters();
     const std::vector<protocol::Counter> of_sockets = parts_.transport.counters();
-    all.insert(all.end(), of_sockets.begin(), of_sockets.end());
+    all.append_range(of_sockets);
     return all;
 }
 

@@ -1,6 +1,7 @@
 #include "client/calls/nest.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <thread>
 #include <utility>
 
@@ -45,7 +46,7 @@ Nest::Entry::Entry(const Nest& nest, const protocol::ElectionName& name, const s
     term->as_lock = {.name = name,
                      .thread = std::this_thread::get_id(),
                      .outermost = is_inside ? nest.outermost_ : nullptr,
-                     .around = {nest.around_.begin(), nest.around_.end()}};
+                     .around = {std::from_range, nest.around_}};
     lock_of_thread = term.get();
 }
 

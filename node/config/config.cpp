@@ -93,7 +93,7 @@ protocol::ElectionSettings Config::settings_of(const protocol::ElectionName& nam
 }
 
 const NodeConfig* Config::find(std::string_view name) const {
-    const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const NodeConfig& n) { return n.name == name; });
+    const auto node = std::ranges::find_if(nodes, [&](const NodeConfig& n) { return n.name == name; });
     return node == nodes.end() ? nullptr : &*node;
 }
 
@@ -102,9 +102,8 @@ const NodeConfig* Config::find_for_host(std::string_view host_name) const {
     const std::string name{host_name.substr(0, host_name.find('.'))};
     if (const NodeConfig* same = find(name)) return same;
     // Host names do not depend on upper and lower case.
-    const auto node = std::find_if(nodes.begin(), nodes.end(), [&](const NodeConfig& n) {
-        return ::strcasecmp(n.name.c_str(), name.c_str()) == 0;
-    });
+    const auto node = std::ranges::find_if(
+        nodes, [&](const NodeConfig& n) { return ::strcasecmp(n.name.c_str(), name.c_str()) == 0; });
     return node == nodes.end() ? nullptr : &*node;
 }
 
@@ -115,7 +114,7 @@ std::vector<const NodeConfig*> Config::voters() const {
             voters.push_back(&node);
         }
     }
-    std::sort(voters.begin(), voters.end(), [](const auto* a, const auto* b) { return a->id < b->id; });
+    std::ranges::sort(voters, [](const auto* a, const auto* b) { return a->id < b->id; });
     return voters;
 }
 
@@ -180,7 +179,7 @@ std::expected<Config, ConfigErrors> parse(std::string_view text, const std::file
     }
     Config config = std::move(draft.config);
     config.collisions = std::move(collisions.certain);
-    config.advice.insert(config.advice.end(), collisions.possible.begin(), collisions.possible.end());
+    config.advice.append_range(collisions.possible);
     config.file = file;
     config.security.secret_key_dir = directory_meant(file.parent_path(), config.security.secret_key_dir.string());
     return config;

@@ -87,7 +87,7 @@ void report(ConfigErrors& errors, Place place, std::string text) {
 }
 
 void sort_by_place(ConfigErrors& errors) {
-    std::stable_sort(errors.begin(), errors.end(), [](const ConfigError& a, const ConfigError& b) {
+    std::ranges::stable_sort(errors, [](const ConfigError& a, const ConfigError& b) {
         return Place{a.line, a.column} < Place{b.line, b.column};
     });
 }

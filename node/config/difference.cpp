@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -28,8 +29,7 @@ void copy_keys(const auto& keys, AppliedBy which, const auto& from, auto& to) {
 }
 
 std::set<protocol::ElectionName> elections_in(const auto& one, const auto& other) {
-    std::set<protocol::ElectionName> names;
-    for (const auto& [name, value] : one) names.insert(name);
+    auto names = one | std::views::keys | std::ranges::to<std::set<protocol::ElectionName>>();
     for (const auto& [name, value] : other) names.insert(name);
     return names;
 }

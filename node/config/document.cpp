@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -38,7 +39,7 @@ bool is_one_of(char c, std::string_view characters) { return characters.contains
 std::optional<std::string> wrong_with_value(std::string_view value, bool ends_line) {
     constexpr std::array<std::string_view, 8> booleans{"yes", "no", "on", "off", "True", "False", "TRUE", "FALSE"};
     const std::string_view word = value.substr(0, value.find_first_of(" \t,]}#"));
-    if (std::find(booleans.begin(), booleans.end(), word) != booleans.end()) {
+    if (std::ranges::contains(booleans, word)) {
         return quote(word) + " is not a boolean: write true or false, without quotes";
     }
     const bool is_number = word.find_first_not_of("0123456789") == std::string_view::npos;
@@ -73,8 +74,7 @@ std::string explain_syntax_error(std::string_view text, Place place, std::string
         const auto [value, ends_line] = stumble_at(text, place);
         if (const auto wrong = wrong_with_value(value, ends_line)) return *wrong;
     }
-    const auto* known =
-        std::find_if(explanations.begin(), explanations.end(), [&](const auto& each) { return says(each.parser); });
+    const auto* known = std::ranges::find_if(explanations, [&](const auto& each) { return says(each.parser); });
     if (known != explanations.end()) return std::string{known->text};
     // The parser quotes the file as it is, which may include escape sequences of a terminal.
     return printable(description);
@@ -150,11 +150,7 @@ Table convert_table(const toml::table& source) {
 }
 
 Array convert_array(const toml::array& source) {
-    Array array;
-    for (const toml::node& node : source) {
-        array.push_back(convert(node));
-    }
-    return array;
+    return source | std::views::transform(convert) | std::ranges::to<Array>();
 }
 
 // The parser limits the depth, so the recursion ends.
@@ -174,7 +170,7 @@ Value convert(const toml::node& node) {
 }  // namespace
 
 const Entry* Table::find(std::string_view key) const {
-    const auto entry = std::find_if(entries.begin(), entries.end(), [&](const Entry& e) { return e.key == key; });
+    const auto entry = std::ranges::find_if(entries, [&](const Entry& e) { return e.key == key; });
     return entry == entries.end() ? nullptr : &*entry;
 }
 

@@ -184,7 +184,7 @@ const MeshKeys& mesh_keys(std::string_view table) {
 
 std::string home_of(std::string_view key) {
     constexpr std::array vague{"mode", "listen", "names", "file", "interval", "timeout", "public_key", "max"};
-    if (std::find(vague.begin(), vague.end(), key) != vague.end()) return "";
+    if (std::ranges::contains(vague, key)) return "";
     const auto is_that_key = [&](const auto& row) { return row.name == key; };
     if (std::ranges::any_of(election_keys(), is_that_key)) return "it belongs below a line [election]";
     for (const MeshTable& table : mesh_tables()) {

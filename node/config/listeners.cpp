@@ -91,10 +91,10 @@ Collisions collisions_in(const Draft& draft) {
         for (const NodeListener& next : listeners_of(draft, node, draft.places.nodes[i])) {
             std::vector<NodeListener>& others = ports[{host_of(node), next.address.port}];
             // From the back, to find those of the same node first.
-            const auto other = std::find_if(others.rbegin(), others.rend(), [&](const NodeListener& each) {
-                return covers(each.address, next.address) || covers(next.address, each.address);
-            });
-            if (other != others.rend() && reported.insert(next.place).second) {
+            const auto other = std::ranges::find_last_if(others, [&](const NodeListener& each) {
+                                   return covers(each.address, next.address) || covers(next.address, each.address);
+                               }).begin();
+            if (other != others.end() && reported.insert(next.place).second) {
                 const bool is_certain = surely_share_a_host(*other->node, node);
                 report(
                     is_certain ? found.certain : found.possible, next.place,

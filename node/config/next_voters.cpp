@@ -15,7 +15,7 @@ namespace {
 using protocol::NodeId;
 
 const NodeConfig* find(const std::vector<NodeConfig>& nodes, NodeId id) {
-    const auto found = std::find_if(nodes.begin(), nodes.end(), [&](const NodeConfig& node) { return node.id == id; });
+    const auto found = std::ranges::find_if(nodes, [&](const NodeConfig& node) { return node.id == id; });
     return found == nodes.end() ? nullptr : &*found;
 }
 
@@ -51,8 +51,7 @@ std::optional<std::string> new_majority(const Config& read, const PresentMesh& p
     std::vector<std::string> added;
     const auto voters = read.voters();
     for (const NodeConfig* voter : voters) {
-        const bool is_known =
-            std::find(present.voters.begin(), present.voters.end(), voter->id) != present.voters.end();
+        const bool is_known = std::ranges::contains(present.voters, voter->id);
         if (!is_known) added.push_back(voter->name);
     }
     if (read.established || added.size() < protocol::majority_of(voters.size())) return std::nullopt;

@@ -36,7 +36,7 @@ bool is_control(char c) { return static_cast<unsigned char>(c) < 0x20 || c == '\
 }  // namespace
 
 bool is_name(std::string_view text, std::size_t max_size) {
-    return !text.empty() && text.size() <= max_size && std::all_of(text.begin(), text.end(), is_name_character);
+    return !text.empty() && text.size() <= max_size && std::ranges::all_of(text, is_name_character);
 }
 
 std::string TableReader::path_of(std::string_view key) const {
@@ -80,7 +80,7 @@ std::optional<Place> TableReader::parsed(std::string_view key, Target& into, Par
 
 std::optional<Place> TableReader::text(std::string_view key, std::string& into, std::size_t max_size) {
     return parsed(key, into, [&](const std::string& text) -> Parsed<std::string> {
-        if (text.size() > max_size || std::any_of(text.begin(), text.end(), is_control)) {
+        if (text.size() > max_size || std::ranges::any_of(text, is_control)) {
             return refused("must be at most " + std::to_string(max_size) + " bytes, none of them a control character");
         }
         return text;
@@ -90,7 +90,7 @@ std::optional<Place> TableReader::text(std::string_view key, std::string& into, 
 std::optional<Place> TableReader::lines(std::string_view key, std::string& into, std::size_t max_size) {
     return parsed(key, into, [&](const std::string& written) -> Parsed<std::string> {
         const auto is_wrong = [](char c) { return is_control(c) && c != '\n' && c != '\t'; };
-        if (written.size() > max_size || std::any_of(written.begin(), written.end(), is_wrong)) {
+        if (written.size() > max_size || std::ranges::any_of(written, is_wrong)) {
             return refused("must be at most " + std::to_string(max_size) +
                            " bytes, without control characters other than line breaks and tabs");
         }
@@ -262,7 +262,7 @@ std::optional<Place> TableReader::choice_of(std::string_view key, std::size_t& i
     if (text == nullptr) {
         return std::nullopt;
     }
-    const auto word = std::find(words.begin(), words.end(), *text);
+    const auto word = std::ranges::find(words, *text);
     if (word == words.end()) {
         report_at(value->place, key, "no such value " + quote(*text) + "; " + suggestion(*text, words));
         return std::nullopt;
@@ -284,8 +284,8 @@ const Entry* TableReader::tables(std::string_view key) {
     if (array == nullptr) {
         return nullptr;
     }
-    const bool good = std::all_of(array->begin(), array->end(),
-                                  [&](const Value& each) { return typed<Table>(each, key, wanted) != nullptr; });
+    const bool good =
+        std::ranges::all_of(*array, [&](const Value& each) { return typed<Table>(each, key, wanted) != nullptr; });
     return good ? table_.find(key) : nullptr;
 }
 
@@ -303,7 +303,7 @@ void TableReader::refuse(std::string_view key, const std::string& why) {
 
 void TableReader::refuse_unknown_keys(std::string (*advice)(std::string_view key)) {
     for (const Entry& entry : table_.entries) {
-        if (std::find(read_keys_.begin(), read_keys_.end(), entry.key) == read_keys_.end()) {
+        if (!std::ranges::contains(read_keys_, entry.key)) {
             const std::string home = advice(entry.key);
             report(errors_, entry.place,
                    (path_.empty() ? "" : path_ + ": ") + "no such key " + quote(entry.key) + "; " +

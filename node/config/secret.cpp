@@ -125,9 +125,7 @@ std::expected<KeyPair, std::string> pair_or_sentence(const auto& require) {
 
 }  // namespace
 
-SecretKey::SecretKey(std::span<const char, key_characters> z85) {
-    std::copy(z85.begin(), z85.end(), characters_.begin());
-}
+SecretKey::SecretKey(std::span<const char, key_characters> z85) { std::ranges::copy(z85, characters_.begin()); }
 
 SecretKey::~SecretKey() { ::explicit_bzero(characters_.data(), characters_.size()); }
 

@@ -97,7 +97,7 @@ Member member_of(const NodeConfig& node) {
 std::vector<Member> members_of(const Config& config) {
     std::vector<Member> members;
     for (const NodeConfig* node : config.all_nodes()) members.push_back(member_of(*node));
-    std::sort(members.begin(), members.end(), [](const Member& a, const Member& b) { return a.id < b.id; });
+    std::ranges::sort(members, [](const Member& a, const Member& b) { return a.id < b.id; });
     return members;
 }
 

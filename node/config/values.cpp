@@ -33,7 +33,7 @@ constexpr std::array<Unit, 6> units{{{"h", 3'600'000'000'000},
 const Unit& largest_whole(protocol::Duration duration) {
     // Zero is a whole number in every unit; "0s" reads best.
     const std::int64_t ns = duration.count() == 0 ? units[2].ns : duration.count();
-    return *std::find_if(units.begin(), units.end(), [&](const Unit& unit) { return ns % unit.ns == 0; });
+    return *std::ranges::find_if(units, [&](const Unit& unit) { return ns % unit.ns == 0; });
 }
 
 // The names of Go and of systemd, and their plurals. Months and years have no fixed length.
@@ -162,8 +162,8 @@ bool is_host_name(std::string_view host) {
     }
     const std::string_view last_label =
         host.substr(host.rfind('.') == std::string_view::npos ? 0 : host.rfind('.') + 1);
-    const bool numeric = std::all_of(last_label.begin(), last_label.end(), [](char c) { return c >= '0' && c <= '9'; });
-    return !numeric && std::all_of(host.begin(), host.end(), is_host_name_character);
+    const bool numeric = std::ranges::all_of(last_label, [](char c) { return c >= '0' && c <= '9'; });
+    return !numeric && std::ranges::all_of(host, is_host_name_character);
 }
 
 // Host names do not depend on upper and lower case.

@@ -85,7 +85,7 @@ void LifeNote::end(const EndOfLife& end) const {
 
 void LifeNote::write(std::string_view words) const {
     std::string note{words};
-    std::replace(note.begin(), note.end(), '\n', ' ');
+    std::ranges::replace(note, '\n', ' ');
     note.resize(note_size - 1, ' ');
     note += '\n';
     [[maybe_unused]] const auto written = ::pwrite(file_.get(), note.data(), note.size(), 0);

@@ -1,6 +1,7 @@
 #include "node/http/leader_changes.hpp"
 
 #include <cstddef>
+#include <ranges>
 #include <set>
 
 #include "protocol/base/params.hpp"
@@ -39,8 +40,8 @@ void LeaderChanges::hear(const protocol::Announcement& announcement) {
 }
 
 void LeaderChanges::keep_only(const std::vector<protocol::ElectionStatus>& elections) {
-    std::set<protocol::ElectionName> names;
-    for (const protocol::ElectionStatus& election : elections) names.insert(election.name);
+    auto names = elections | std::views::transform(&protocol::ElectionStatus::name) |
+                 std::ranges::to<std::set<protocol::ElectionName>>();
     std::erase_if(elections_, [&](const auto& entry) { return !names.contains(entry.first); });
 }
 

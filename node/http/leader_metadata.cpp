@@ -1,6 +1,7 @@
 #include "node/http/leader_metadata.hpp"
 
 #include <cstddef>
+#include <ranges>
 #include <utility>
 
 #include "protocol/status/workers.hpp"
@@ -25,7 +26,7 @@ std::vector<LeaderMetadata::Shared> LeaderMetadata::of(const protocol::Status& s
         if (found == elections_.end() || found->second.leader != public_id(status, election.leader)) continue;
         const protocol::NodeId leader = election.leader;
         const auto& value = found->second.value;
-        const auto [place, is_new] = places.try_emplace({leader, std::string{value.begin(), value.end()}}, all.size());
+        const auto [place, is_new] = places.try_emplace({leader, std::string{std::from_range, value}}, all.size());
         if (is_new) all.push_back({status.name_of(leader), value, {}});
         all[place->second].elections.push_back(election.name);
     }

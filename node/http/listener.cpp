@@ -36,7 +36,7 @@ Descriptor listen_on(int family, const sockaddr* address, socklen_t size, const 
 Descriptor listen_at(const std::filesystem::path& path) {
     sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
     if (path.native().size() >= sizeof address.sun_path) throw std::runtime_error{path.string() + " is too long"};
-    std::copy(path.native().begin(), path.native().end(), std::begin(address.sun_path));
+    std::ranges::copy(path.native(), std::begin(address.sun_path));
     std::error_code ignored;
     std::filesystem::remove(path, ignored);
     return listen_on(AF_UNIX, reinterpret_cast<const sockaddr*>(&address), sizeof address, path.string());

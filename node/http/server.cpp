@@ -25,8 +25,7 @@ std::string or_empty(const char* text) { return text == nullptr ? "" : text; }
 
 std::string in_lower_case(const char* text) {
     std::string lower = or_empty(text);
-    std::transform(lower.begin(), lower.end(), lower.begin(),
-                   [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+    std::ranges::transform(lower, lower.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
     return lower;
 }
 

@@ -78,7 +78,7 @@ std::vector<protocol::jobs::Record> RecordFile::read() {
         for (Statement rows{database, query}; rows.next();) {
             const auto row = protocol::jobs::decode_records(rows.bytes(0));
             if (!row) throw DatabaseError{file_.string() + ": a record is damaged", true};
-            records.insert(records.end(), row->begin(), row->end());
+            records.append_range(*row);
         }
     } catch (const DatabaseError& error) {
         if (!error.is_damage()) throw;

@@ -82,8 +82,8 @@ CommandDispatcher::Outcome CommandDispatcher::accept(std::uint64_t caller, const
         return refuse(request, "limit", fmt::format("{} requests are waiting for an answer already", max_waiting));
     }
     waiting_[++last_id_] = {caller, request.id};
-    const auto target = std::find_if(members_.begin(), members_.end(),
-                                     [&](const protocol::Member& member) { return member.name == request.target; });
+    const auto target =
+        std::ranges::find_if(members_, [&](const protocol::Member& member) { return member.name == request.target; });
     return Command{.id = last_id_,
                    .kind = *kind_of(request.type),
                    .election = request.election,
@@ -132,8 +132,8 @@ std::optional<ControlReply> CommandDispatcher::error_in(const ControlRequest& re
     if (request.target.empty() && kind == CommandKind::transfer) {
         return refuse(request, "no_target", "transfer needs a target, one of " + names_of_nodes());
     }
-    const bool is_named = std::any_of(members_.begin(), members_.end(),
-                                      [&](const protocol::Member& member) { return member.name == request.target; });
+    const bool is_named =
+        std::ranges::any_of(members_, [&](const protocol::Member& member) { return member.name == request.target; });
     if (request.target.empty() && is_for_worker(request)) {
         return refuse(request, "no_target", request.type + " needs a target, the name of a worker");
     }

@@ -5,9 +5,7 @@
 
 namespace bellwether::node {
 
-bool Addresses::has(const Endpoint& address) const {
-    return std::find(known_.begin(), known_.end(), address) != known_.end();
-}
+bool Addresses::has(const Endpoint& address) const { return std::ranges::contains(known_, address); }
 
 bool Addresses::take(const std::vector<std::string>& hosts, std::uint16_t port) {
     known_.clear();
@@ -31,7 +29,7 @@ void Addresses::confirm() {
 }
 
 void Addresses::turn_to_next() {
-    const auto present = std::find(known_.begin(), known_.end(), present_);
+    const auto present = std::ranges::find(known_, present_);
     const auto next = present == known_.end() ? present : std::next(present);
     present_ = next == known_.end() ? known_.front() : *next;
 }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
+#include <ranges>
 #include <set>
 #include <span>
 #include <sstream>
@@ -76,8 +77,8 @@ std::optional<protocol::Response> PeerNotes::answer_to(const protocol::Message& 
 void PeerNotes::note_caller(const protocol::Request& question, const std::string& address, Time now) {
     std::vector<Caller>& callers = callers_[question.sender];
     std::erase_if(callers, [&](const Caller& caller) { return caller.last + callers_count_for < now; });
-    const auto known = std::find_if(callers.begin(), callers.end(),
-                                    [&](const Caller& caller) { return caller.life == question.incarnation; });
+    const auto known =
+        std::ranges::find_if(callers, [&](const Caller& caller) { return caller.life == question.incarnation; });
     if (known != callers.end()) {
         known->last = now;
     } else if (callers.size() < most_callers) {
@@ -133,18 +134,18 @@ std::vector<std::string> PeerNotes::namesakes(protocol::NodeId node, Time now) c
             std::istringstream words{peer.namesakes};
             for (std::string address; words >> address;) addresses.insert(address);
         }
-        return {addresses.begin(), addresses.end()};
+        return {std::from_range, addresses};
     }
     const auto found = callers_.find(node);
     if (found == callers_.end()) return {};
     for (const Caller& caller : found->second) {
-        const bool has_another = std::any_of(found->second.begin(), found->second.end(), [&](const Caller& other) {
+        const bool has_another = std::ranges::any_of(found->second, [&](const Caller& other) {
             return other.life != caller.life && other.last > caller.first && caller.last > other.first &&
                    std::min(other.last, caller.last) + callers_count_for >= now;
         });
         if (has_another) addresses.insert(caller.address);
     }
-    return {addresses.begin(), addresses.end()};
+    return {std::from_range, addresses};
 }
 
 }  // namespace bellwether::node

@@ -1,5 +1,6 @@
 #include "node/mesh/port_connections.hpp"
 
+#include <ranges>
 #include <set>
 
 #include "node/guard/connection_ends.hpp"
@@ -40,7 +41,7 @@ std::vector<std::string> PortConnections::old_workers() const {
     for (const auto& [id, connection] : connections_) {
         if (!connection.old_worker.empty()) workers.insert(connection.old_worker);
     }
-    return {workers.begin(), workers.end()};
+    return {std::from_range, workers};
 }
 
 // The limiter may learn of a connection only after its first message, so it is told after each answer.

@@ -1,6 +1,7 @@
 #include "node/mesh/port_socket.hpp"
 
 #include <array>
+#include <ranges>
 #include <system_error>
 #include <utility>
 
@@ -19,7 +20,7 @@ constexpr std::int64_t unaccounted_worker_bytes = std::int64_t{1} << 20U;
 // A frame that ZeroMQ has not sent yet.
 struct UnsentFrame {
     UnsentFrame(std::span<const std::byte> frame, Unsent of_connection)
-        : bytes{frame.begin(), frame.end()}, unsent{std::move(of_connection)} {
+        : bytes{std::from_range, frame}, unsent{std::move(of_connection)} {
         *unsent += bytes.size();
     }
     ~UnsentFrame() { *unsent -= bytes.size(); }

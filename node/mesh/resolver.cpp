@@ -93,7 +93,7 @@ std::optional<Asker> Resolver::Shared::wait_for_due(std::unique_lock<std::mutex>
         const auto is_earlier = [](const auto& a, const auto& b) {
             return std::pair{a.second.is_asked, a.second.due} < std::pair{b.second.is_asked, b.second.due};
         };
-        const auto first = std::min_element(questions.begin(), questions.end(), is_earlier);
+        const auto first = std::ranges::min_element(questions, is_earlier);
         if (first == questions.end() || first->second.is_asked) {
             changed.wait(lock);
         } else if (first->second.due <= Clock::now()) {

@@ -11,7 +11,7 @@ protocol::Roster roster_of(const Config& config) {
                             .session_timeout = config.local.session_timeout,
                             .dynamic = config.unnamed_election(),
                             .elections = {{protocol::ElectionName{}, config.election}}};
-    roster.elections.insert(roster.elections.end(), config.elections.begin(), config.elections.end());
+    roster.elections.append_range(config.elections);
     for (const NodeConfig* node : config.all_nodes()) {
         const bool votes = node->is_voter() || std::ranges::contains(config.present_voters, node->id);
         if (!votes || node->id == protocol::worker_id) continue;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <utility>
 
 #include <sys/stat.h>
@@ -23,8 +24,7 @@ FileChanges::Stamp FileChanges::stamp_of(const std::filesystem::path& file) {
 }
 
 bool FileChanges::has_new_state() {
-    std::vector<Stamp> stamps(files_.size());
-    std::transform(files_.begin(), files_.end(), stamps.begin(), stamp_of);
+    auto stamps = files_ | std::views::transform(stamp_of) | std::ranges::to<std::vector>();
     const bool is_new = stamps == seen_ && stamps != reported_;
     if (is_new) reported_ = stamps;
     seen_ = std::move(stamps);

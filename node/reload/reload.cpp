@@ -38,7 +38,7 @@ std::string names_of(const std::vector<const NodeConfig*>& nodes) {
 }
 
 bool has_id(const std::vector<NodeConfig>& nodes, protocol::NodeId id) {
-    return std::any_of(nodes.begin(), nodes.end(), [&](const NodeConfig& node) { return node.id == id; });
+    return std::ranges::any_of(nodes, [&](const NodeConfig& node) { return node.id == id; });
 }
 
 bool has_same_voters(const Config& a, const Config& b) {
@@ -87,8 +87,8 @@ PresentMesh Reload::present() const {
                      .established = running_.established,
                      .hears_other_mesh = hears_other_mesh_};
     for (const NodeConfig* voter : running_.voters()) mesh.wanted_voters.push_back(voter->id);
-    mesh.nodes.insert(mesh.nodes.end(), gone_.begin(), gone_.end());
-    if (ids_ != nullptr) mesh.nodes.insert(mesh.nodes.end(), ids_->nodes().begin(), ids_->nodes().end());
+    mesh.nodes.append_range(gone_);
+    if (ids_ != nullptr) mesh.nodes.append_range(ids_->nodes());
     return mesh;
 }
 
@@ -166,7 +166,7 @@ void Reload::take(const Hands& hands) {
 protocol::ControlReply Reload::apply(Reading& reading, const Hands& hands) {
     auto& [file, next, own, changes, applied, after_restart] = reading;
     if (!after_restart.empty()) changes.push_back(how_to_restart(next, file, hands.restart_order()));
-    gone_.insert(gone_.begin(), running_.nodes.begin(), running_.nodes.end());
+    gone_.insert_range(gone_.begin(), running_.nodes);
     running_ = std::move(next);
     waiting_for_restart_ = std::move(after_restart);
     std::erase_if(gone_, [&](const NodeConfig& node) { return has_id(running_.nodes, node.id); });
@@ -204,7 +204,7 @@ Config Reload::config() const {
     Config config = running_;
     config.present_voters = voters_;
     for (NodeConfig node : gone_) {
-        if (std::find(voters_.begin(), voters_.end(), node.id) == voters_.end()) continue;
+        if (!std::ranges::contains(voters_, node.id)) continue;
         node.role = Role::observer;
         if (running_.find(node.name) != nullptr) node.name += "-" + std::to_string(node.id.value);
         config.departing.push_back(std::move(node));

@@ -16,7 +16,7 @@ bool CommandAccess::allows(const PeerProcess& process, const std::function<std::
     if (process == PeerProcess{}) return false;  // The sender is unknown.
     if (process.uid == 0 || process.uid == user_ || process.gid == group_) return true;
     const std::vector<gid_t> all = groups();
-    return std::find(all.begin(), all.end(), group_) != all.end();
+    return std::ranges::contains(all, group_);
 }
 
 Forbidden CommandAccess::objection_to(const PeerProcess& process) const {

@@ -74,15 +74,15 @@ std::vector<RosterVoter> Rosters::supplied_voters() const {
     std::vector<RosterVoter> voters = followed_.roster->voters;
     for (const SuppliedRoster* other : counted()) {
         if (other->digest == followed_.digest) continue;
-        voters.insert(voters.end(), other->roster->voters.begin(), other->roster->voters.end());
+        voters.append_range(other->roster->voters);
     }
     return voters;
 }
 
 std::vector<RosterVoter> Rosters::places() const {
     std::vector<RosterVoter> all = supplied_voters();
-    all.insert(all.end(), of_file_.begin(), of_file_.end());
-    all.insert(all.end(), remembered_.begin(), remembered_.end());
+    all.append_range(of_file_);
+    all.append_range(remembered_);
 
     std::map<NodeId, std::vector<std::string>> keys;
     std::vector<RosterVoter> places;

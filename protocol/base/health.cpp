@@ -15,7 +15,7 @@ constexpr std::array<std::string_view, 3> health_words{"passes", "unsure", "fail
 std::string_view to_string(Health health) { return health_words.at(static_cast<std::size_t>(health)); }
 
 std::optional<Health> health_named(std::string_view word) {
-    const auto place = std::find(health_words.begin(), health_words.end(), word);
+    const auto place = std::ranges::find(health_words, word);
     return place == health_words.end() ? std::nullopt
                                        : std::optional{static_cast<Health>(std::distance(health_words.begin(), place))};
 }

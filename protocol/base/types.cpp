@@ -13,19 +13,19 @@ bool is_name_character(char c) {
 }  // namespace
 
 std::optional<ElectionName> ElectionName::parse(std::string_view text) {
-    if (text.empty() || text.size() > max_size || !std::all_of(text.begin(), text.end(), is_name_character)) {
+    if (text.empty() || text.size() > max_size || !std::ranges::all_of(text, is_name_character)) {
         return std::nullopt;
     }
     ElectionName name;
     name.text_.fill('\0');
-    std::copy(text.begin(), text.end(), name.text_.begin());
+    std::ranges::copy(text, name.text_.begin());
     name.size_ = static_cast<std::uint8_t>(text.size());
     return name;
 }
 
 ElectionName::ElectionName() {
     constexpr std::string_view always_there = "default";
-    std::copy(always_there.begin(), always_there.end(), text_.begin());
+    std::ranges::copy(always_there, text_.begin());
     size_ = always_there.size();
 }
 

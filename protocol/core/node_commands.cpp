@@ -134,8 +134,7 @@ void Node::drain_until(Time until) {
 void Node::finish_drain() {
     const auto leads_on = [](const auto& e) { return e.first != voters_election() && e.second.needs_heir(); };
     const auto is_settled = [](const auto& e) { return e.first == voters_election() || e.second.is_settled(); };
-    const auto led =
-        drain_commands_.empty() ? elections_.end() : std::find_if(elections_.begin(), elections_.end(), leads_on);
+    const auto led = drain_commands_.empty() ? elections_.end() : std::ranges::find_if(elections_, leads_on);
     if (led != elections_.end()) {
         drain_until(drained_before_);
         for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
@@ -153,8 +152,7 @@ void Node::finish_drain() {
     if (drain_commands_.empty()) {
         return;
     }
-    const auto job =
-        std::find_if(elections_.begin(), elections_.end(), [](const auto& e) { return e.second.runs_job(); });
+    const auto job = std::ranges::find_if(elections_, [](const auto& e) { return e.second.runs_job(); });
     if (job != elections_.end()) {  // No refusal: the drain holds, and is done when the job has ended.
         for (const std::uint64_t drain : std::exchange(drain_commands_, {})) {
             host_.actions.emplace_back(
@@ -162,7 +160,7 @@ void Node::finish_drain() {
         }
         return;
     }
-    if (!std::all_of(elections_.begin(), elections_.end(), is_settled)) {
+    if (!std::ranges::all_of(elections_, is_settled)) {
         return;
     }
     const char* done = host_.stays_drained() ? "drained until `bellwether undrain`: this node leads nothing"

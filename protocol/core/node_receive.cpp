@@ -113,8 +113,8 @@ void Node::measure_lease() {
 
 // All speak when a leader does. So each node wakes once an interval, and not once for each of the others.
 void Node::keep_pace(const Heartbeat& heartbeat) {
-    const bool leads = std::any_of(heartbeat.elections.begin(), heartbeat.elections.end(),
-                                   [](const ElectionView& view) { return view.stands == Stands::leading; });
+    const bool leads = std::ranges::any_of(heartbeat.elections,
+                                           [](const ElectionView& view) { return view.stands == Stands::leading; });
     if (leads && host_.now >= published_at_ + host_.interval() / 2) {
         host_.publish_within({});
     }

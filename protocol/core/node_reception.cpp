@@ -2,6 +2,7 @@
 // docs/internals/rules.md, "Workers".
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <utility>
 
 #include "protocol/core/lock_waits.hpp"
@@ -108,7 +109,7 @@ void Node::hear_worker(const WorkerHeartbeat& message, Route route) {
         for (const ElectionName& name : repeated) (void)find(name);
         return;
     }
-    tell_elections_of(life, {news.begin(), news.end()}, false);
+    tell_elections_of(life, {std::from_range, news}, false);
     tell_elections_of(life, repeated, true);
     own_work_->hear_of(host_.now, heartbeat.outages, /*passes_them_on=*/true);
     lock_waits_->hear(host_.now, heartbeat);

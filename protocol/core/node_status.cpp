@@ -21,8 +21,8 @@ namespace {
 // 14.2. While a list changes, nodes differ for a moment; and a node that lags behind does no harm unless it leads.
 bool has_rival_list(const Host& host, const Peer& peer, Time now) {
     const Heartbeat& last = peer.last;
-    const bool leads = std::any_of(last.elections.begin(), last.elections.end(),
-                                   [](const ElectionView& view) { return view.stands == Stands::leading; });
+    const bool leads =
+        std::ranges::any_of(last.elections, [](const ElectionView& view) { return view.stands == Stands::leading; });
     const bool lasts = peer.disbelieved_since <= now - host.params().lease - last.lease;
     return lasts && last.votes && last.membership.voters_hash != host.mark.voters_hash &&
            (leads || last.membership.generation == host.mark.generation);

@@ -109,7 +109,7 @@ std::vector<Trouble> Node::waits_of_stop() const {
 
 void Node::leave() {
     const auto is_settled = [](const auto& e) { return e.second.is_settled(); };
-    if (host_.stop.has_begun() && !left_ && std::all_of(elections_.begin(), elections_.end(), is_settled)) {
+    if (host_.stop.has_begun() && !left_ && std::ranges::all_of(elections_, is_settled)) {
         left_ = true;
         published_at_ = long_ago;  // Its last heartbeat cannot wait: the others know of the clean stop by it.
         host_.actions.emplace_back(Left{});

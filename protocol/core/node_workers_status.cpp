@@ -1,6 +1,7 @@
 // What a status says of workers. It names only those that lead, may be the next to, or have a fault.
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -134,7 +135,7 @@ void note_last_lost(const Reception& reception, Time now, WorkersStatus& workers
     for (const LostLives::Lost& each : lost) {
         if (each.at + 1min > last) names.insert(each.name);
     }
-    workers.last_lost = {names.begin(), names.end()};
+    workers.last_lost = {std::from_range, names};
     workers.last_lost_ago = now - lost.back().heard_at;
 }
 
@@ -203,7 +204,7 @@ void Node::add_workers(Status& status) const {
         status.is_worker = true;
         status.incarnation = host_.setup.worker_start;
         status.change.clear();
-        status.workers.full_voters.assign(uplink_->full_voters.begin(), uplink_->full_voters.end());
+        status.workers.full_voters.assign_range(uplink_->full_voters);
     }
     if (!host_.serves_workers()) return;
 

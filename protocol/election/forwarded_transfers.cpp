@@ -22,9 +22,8 @@ void ForwardedTransfers::forward(const Context& context, NodeId leader, NodeId t
 }
 
 void ForwardedTransfers::on_response(const Context& context, const Response& response) {
-    const auto answered = std::find_if(pending_.begin(), pending_.end(), [&](const Forwarded& one) {
-        return one.request == response.request && one.to == response.sender;
-    });
+    const auto answered = std::ranges::find_if(
+        pending_, [&](const Forwarded& one) { return one.request == response.request && one.to == response.sender; });
     if (answered != pending_.end()) {
         answer(context, {.command = answered->command}, response.done, response.reason, response.text);
         pending_.erase(answered);

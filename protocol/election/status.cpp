@@ -5,6 +5,7 @@
 // Numbers in brackets are rules of docs/internals/rules.md.
 #include <algorithm>
 #include <functional>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -190,13 +191,8 @@ std::vector<NodeId> Election::candidates(Time now) const {
     if (eligibility(/*as_last_resort=*/true).eligible != Eligible::no) {
         all.emplace_back(eligible(), rank());
     }
-    std::sort(all.begin(), all.end(), std::greater<>{});
-    std::vector<NodeId> ids;
-    ids.reserve(all.size());
-    for (const auto& [eligible, rank] : all) {
-        ids.push_back(rank.node);
-    }
-    return ids;
+    std::ranges::sort(all, std::greater<>{});
+    return all | std::views::values | std::views::transform(&Rank::node) | std::ranges::to<std::vector>();
 }
 
 bool Election::keeps_service_from_its_name() const {

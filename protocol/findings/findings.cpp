@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <ranges>
 #include <utility>
 
 #include "protocol/findings/looks.hpp"
@@ -52,8 +53,7 @@ Findings without_repetitions(Findings found) {
 
 Findings worst_first(Findings found) {
     found = without_repetitions(std::move(found));
-    std::stable_sort(found.begin(), found.end(),
-                     [](const Finding& a, const Finding& b) { return a.severity > b.severity; });
+    std::ranges::stable_sort(found, [](const Finding& a, const Finding& b) { return a.severity > b.severity; });
     return found;
 }
 
@@ -70,7 +70,7 @@ void blame_waiting_stop(Findings& found, const Status& status) {
         const bool lacks_host = each.code == "no_candidate" || each.code == "service_gone";
         if (!lacks_host || !std::ranges::all_of(each.elections, was_let_go)) continue;
         each.remedy = stop->remedy;
-        stopped.insert(stopped.end(), each.elections.begin(), each.elections.end());
+        stopped.append_range(each.elections);
     }
     for (Finding& each : found) {
         if (each.code == "stop_waits") each.stops = stopped;
@@ -96,9 +96,7 @@ void look_at_worker(Findings& found, const Status& status) {
 }  // namespace
 
 std::vector<ElectionName> all_elections(const Status& status) {
-    std::vector<ElectionName> names(status.elections.size());
-    std::ranges::transform(status.elections, names.begin(), &ElectionStatus::name);
-    return names;
+    return status.elections | std::views::transform(&ElectionStatus::name) | std::ranges::to<std::vector>();
 }
 
 Finding::Finding(FindingCode kind, std::string what, std::string step)

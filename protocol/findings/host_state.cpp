@@ -89,7 +89,7 @@ std::vector<ElectionName> elections_led_by(NodeId node, const Status& status) {
 std::string work_led_by(NodeId node, const Status& status) {
     std::vector<ElectionName> led = elections_led_by(node, status);
     // In "4 shards of orders and mail", both would seem to be sets.
-    std::stable_partition(led.begin(), led.end(), [&](const auto& name) { return status.set_of(name) == nullptr; });
+    std::ranges::stable_partition(led, [&](const auto& name) { return status.set_of(name) == nullptr; });
     return status.label_of(led);
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cctype>
 #include <map>
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
@@ -50,12 +51,12 @@ NamedWorks works_of(const Status& status) {
     }
     for (const ServiceWorkers& service : status.workers.services) {
         const auto work = works.find(service.name.str());
-        if (work != works.end()) work->second.hosts.insert(service.workers.begin(), service.workers.end());
+        if (work != works.end()) work->second.hosts.insert_range(service.workers);
     }
     for (const JobStatus& job : status.jobs) {
         NamedWork& work = works[job.election.str()];
         if (work.elections.empty()) work.elections.push_back(job.election);
-        work.hosts.insert(job.callers.begin(), job.callers.end());
+        work.hosts.insert_range(job.callers);
         if (job.callers.empty()) work.hosts.clear();  // Not all of them are known yet.
         work.is_required |= job.is_overdue();
     }
@@ -100,18 +101,18 @@ bool is_meant_as(const NamedWorks::value_type& wrong, const NamedWorks::value_ty
 std::string hosts_that_run(const NamedWorks::value_type& named) {
     const std::set<std::string>& hosts = named.second.hosts;
     if (hosts.empty()) return "no host runs " + named.first;
-    return joined({hosts.begin(), hosts.end()}) + (hosts.size() == 1 ? " runs " : " run ") + named.first;
+    return joined({std::from_range, hosts}) + (hosts.size() == 1 ? " runs " : " run ") + named.first;
 }
 
 Finding misspelt_name(const NamedWorks::value_type& wrong, const NamedWorks::value_type& right) {
     const std::set<std::string>& hosts = wrong.second.hosts;
     std::vector<ElectionName> both = wrong.second.elections;
-    both.insert(both.end(), right.second.elections.begin(), right.second.elections.end());
+    both.append_range(right.second.elections);
     return Finding{"name_misspelt",
                    "the name " + wrong.first + " may be misspelt: " + hosts_that_run(wrong) + ", while " +
                        hosts_that_run(right) + (right.second.hosts.empty() ? "" : ", so the same work may run twice"),
                    "if it is the same work, change the name to " + right.first + " on " +
-                       joined({hosts.begin(), hosts.end()}) + "; if not, give " + wrong.first + " a table in the file"}
+                       joined({std::from_range, hosts}) + "; if not, give " + wrong.first + " a table in the file"}
         .of(std::move(both));
 }
 
@@ -165,7 +166,7 @@ void look_at_shard_counts(Findings& found, const Status& status) {
             add_to(found,
                    {"shard_counts_differ",
                     set.name.str() + " is led " + (is_known ? as(is_whole ? 0 : set.shards) : "with another count") +
-                        ", so it does not start " + as(shards) + " on " + joined({names.begin(), names.end()}),
+                        ", so it does not start " + as(shards) + " on " + joined({std::from_range, names}),
                     "give all hosts the same count; the new one begins a lease after the old one has stopped"});
         }
     }

@@ -18,8 +18,7 @@ std::string quoted_work(const Status& status, const std::vector<ElectionName>& n
     std::ranges::transform(groups, labels.begin(), [](const ElectionGroup& each) { return quoted_work(each.label); });
     // A long list ends with "2 more", which should not stand for many shards.
     if (labels.size() > 3)
-        std::stable_partition(labels.begin(), labels.end(),
-                              [](const std::string& each) { return !each.starts_with('"'); });
+        std::ranges::stable_partition(labels, [](const std::string& each) { return !each.starts_with('"'); });
     return joined(labels);
 }
 

@@ -189,7 +189,7 @@ std::string why_not_ready(const Status& status) {
     if (status.leaving) return "it is shutting down";
     if (!status.stands_aside_for.empty()) return stands_aside_text;
     if (status.is_worker) return why_worker_is_not_ready(status);
-    if (!status.voter && std::find(wanted.begin(), wanted.end(), status.self) != wanted.end()) {
+    if (!status.voter && std::ranges::contains(wanted, status.self)) {
         return "it is not among the voters of the mesh yet";
     }
     if (status.voter && !status.votes) {

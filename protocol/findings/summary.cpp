@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -81,7 +82,7 @@ std::string paused_work(const Status& status) {
     std::set<std::string> names;
     for (const PauseStatus& pause : status.pauses) names.insert('"' + pause.name.str() + '"');
     if (names.empty()) return "";
-    return joined({names.begin(), names.end()}) + (names.size() == 1 ? " is" : " are") + " paused";
+    return joined({std::from_range, names}) + (names.size() == 1 ? " is" : " are") + " paused";
 }
 
 // In a mesh that is well, a leader is missing only for the moment of a change.

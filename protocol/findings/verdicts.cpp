@@ -1,6 +1,7 @@
 #include "protocol/findings/verdicts.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <string>
 #include <vector>
@@ -42,7 +43,7 @@ void write_hosts(MapWriter& map, const Status& status, Deaths deaths) {
 }
 
 void write_workers(MapWriter& map, const Status& status, Deaths deaths) {
-    std::set<std::string> names{status.workers.names.begin(), status.workers.names.end()};
+    std::set<std::string> names{std::from_range, status.workers.names};
     for (const WorkerStatus& worker : status.workers.named) names.insert(worker.name);
     if (status.is_worker) names.clear();  // It knows of the others only that they lead.
     map.field("all_workers", worker_line(status));

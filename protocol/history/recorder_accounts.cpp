@@ -154,7 +154,7 @@ void Recorder::find(Time now, const Announce& announce, Track& track) {
     if (track.worker.empty() && account.leader_worker.empty() && account.cause != Cause::work_paused)
         account.cause = wish(reason_for_end_of(track.term, said), track).value_or(account.cause);
     add_own_part(now, track, account);
-    const auto campaign = std::find_if(track.campaigns.begin(), track.campaigns.end(), [&](const Campaign& each) {
+    const auto campaign = std::ranges::find_if(track.campaigns, [&](const Campaign& each) {
         return each.candidate == account.leader && each.term == account.term();
     });
     const bool is_known = campaign != track.campaigns.end();
@@ -257,7 +257,7 @@ void Recorder::add_own_part(Time now, const Track& track, Account& account) cons
 }
 
 void Recorder::note_campaign(Track& track, const Campaign& campaign) const {
-    const bool is_known = std::any_of(track.campaigns.begin(), track.campaigns.end(), [&](const Campaign& each) {
+    const bool is_known = std::ranges::any_of(track.campaigns, [&](const Campaign& each) {
         return each.candidate == campaign.candidate && each.term == campaign.term;
     });
     if (is_known) return;

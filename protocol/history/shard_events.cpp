@@ -4,6 +4,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <ranges>
 #include <set>
 #include <tuple>
 
@@ -81,15 +82,14 @@ std::vector<ChangePlaces> places_of_events(const std::vector<Change>& changes) {
         last.elections.insert(change.election);
         events[last.event].push_back(place);
     }
-    std::sort(events.begin(), events.end(), [](const auto& a, const auto& b) { return a.back() < b.back(); });
+    std::ranges::sort(events, [](const auto& a, const auto& b) { return a.back() < b.back(); });
     return events;
 }
 
 std::string hosts_among(const std::vector<Change>& changes, std::string Change::* role) {
-    std::set<std::string> names;
-    for (const Change& change : changes) names.insert(change.*role);
+    auto names = changes | std::views::transform(role) | std::ranges::to<std::set>();
     names.erase("");
-    return joined({names.begin(), names.end()});
+    return joined({std::from_range, names});
 }
 
 void name_all_hosts(Change& summary, const std::vector<Change>& changes) {
@@ -108,8 +108,8 @@ ShardEvent event_at(const ChangePlaces& places, const std::vector<Change>& chang
     };
     ShardEvent event;
     for (const std::size_t place : places) event.changes.push_back(changes[place]);
-    event.longest = *std::max_element(places.begin(), places.end(),
-                                      [&](std::size_t a, std::size_t b) { return weight(a) < weight(b); });
+    event.longest =
+        *std::ranges::max_element(places, [&](std::size_t a, std::size_t b) { return weight(a) < weight(b); });
     event.summary = changes[event.longest];
     event.summary.unix_ms = event.changes.back().unix_ms;
     event.label =
@@ -130,7 +130,7 @@ ShardEvent repetition_of(const std::vector<const ShardEvent*>& events) {
     std::set<ElectionName> elections;
     all.changes.clear();
     for (const ShardEvent* event : events) {
-        all.changes.insert(all.changes.end(), event->changes.begin(), event->changes.end());
+        all.changes.append_range(event->changes);
         for (const Change& change : event->changes) elections.insert(change.election);
     }
     const std::string set = set_of(all.summary);
@@ -181,10 +181,7 @@ std::vector<ShardEvent> with_repetitions_folded(const std::vector<ShardEvent>& e
             for (const ShardEvent* event : run) by_place.emplace(event, *event);
         }
     }
-    std::vector<ShardEvent> folded;
-    folded.reserve(by_place.size());
-    for (auto& [place, event] : by_place) folded.push_back(std::move(event));
-    return folded;
+    return by_place | std::views::values | std::views::as_rvalue | std::ranges::to<std::vector>();
 }
 
 void write_fields(MapWriter& map, const ShardEvent& event) {

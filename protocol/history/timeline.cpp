@@ -1,6 +1,7 @@
 #include "protocol/history/timeline.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "protocol/base/shards.hpp"
@@ -21,11 +22,11 @@ void put_times_in_order(std::vector<TimelineEvent>& events, std::uint64_t now_ms
         if (each.unix_ms <= now_ms) earliest = each.unix_ms = std::max(each.unix_ms, earliest);
     }
     std::uint64_t latest = now_ms;
-    std::for_each(events.rbegin(), events.rend(), [&](TimelineEvent& each) {
+    for (TimelineEvent& each : events | std::views::reverse) {
         latest = each.unix_ms = std::min(each.unix_ms, latest);
         const std::uint64_t recorded = each.event.summary.unix_ms;
         each.is_misdated = std::max(recorded, latest) - std::min(recorded, latest) >= least_misdating_ms;
-    });
+    }
 }
 
 // After a process has resigned, there may have been no other that wanted to lead.

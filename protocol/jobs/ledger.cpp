@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cassert>
 #include <functional>
+#include <ranges>
 #include <tuple>
 #include <utility>
 
@@ -207,19 +208,12 @@ std::vector<ElectionName> Ledger::shown_jobs(TimeOfDay now, const Declared& decl
     return names;
 }
 
-std::set<ElectionName> Ledger::jobs() const {
-    std::set<ElectionName> names;
-    for (const auto& [election, claims] : claims_) names.insert(names.end(), election);
-    return names;
-}
+std::set<ElectionName> Ledger::jobs() const { return claims_ | std::views::keys | std::ranges::to<std::set>(); }
 
 Records Ledger::of(const ElectionName& election) const { return records_in(claims_, election); }
 
 std::vector<ElectionName> Ledger::marked_names() const {
-    std::vector<ElectionName> names;
-    names.reserve(marks_.size());
-    for (const auto& [election, marks] : marks_) names.push_back(election);
-    return names;
+    return marks_ | std::views::keys | std::ranges::to<std::vector>();
 }
 
 Records Ledger::marks_of(const ElectionName& election) const { return records_in(marks_, election); }

@@ -60,7 +60,7 @@ Ledger::Entries Ledger::keep_past(const std::vector<Entries>& unneeded_of_jobs, 
     std::set<const Entry*> kept;
     for (Entries& entries : results) {
         entries.resize(std::min(entries.size(), share));
-        kept.insert(entries.begin(), entries.end());
+        kept.insert_range(entries);
     }
     Entries others;
     for (const Entries& entries : unneeded_of_jobs) {

@@ -25,7 +25,7 @@ Records open_pauses(const Ledger& ledger) {
     Records all;
     for (const ElectionName& name : ledger.paused_names()) {
         const Records of_name = ledger.marks_of(name);
-        all.insert(all.end(), of_name.begin(), of_name.end());
+        all.append_range(of_name);
     }
     return open_ones_of(all);
 }

@@ -1,6 +1,7 @@
 #include "protocol/jobs/retirement.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 #include <string>
 
@@ -63,7 +64,7 @@ Records open_retirements(const Ledger& ledger, const ElectionName& name) {
     const auto shard = split_shard_name(name);
     if (const auto set = shard ? ElectionName::parse(shard->set) : std::nullopt) {
         const Records of_set = open_retirements_named(ledger, *set);
-        marks.insert(marks.end(), of_set.begin(), of_set.end());
+        marks.append_range(of_set);
     }
     return marks;
 }
@@ -90,7 +91,7 @@ void hide_retired(Status& status, const Ledger& ledger, TimeOfDay now) {
         const auto set = ElectionName::parse(election.set);
         return names.contains(election.name) || (set && names.contains(*set));
     });
-    status.forgotten = {names.begin(), names.end()};
+    status.forgotten = {std::from_range, names};
 }
 
 }  // namespace bellwether::protocol::jobs

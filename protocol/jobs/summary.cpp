@@ -22,7 +22,7 @@ bool disagrees(const Record& call, const Record& run, const Records& records) {
     const Seconds apart = std::chrono::abs(call.slot.utc_offset - run.slot.utc_offset);
     if (apart > daylight_saving) return call.slot.end() > run.slot.begin;
     if (apart == Seconds{} || !call.slot.collides_with(run.slot)) return false;
-    return std::none_of(records.begin(), records.end(), [&](const Record* other) {
+    return std::ranges::none_of(records, [&](const Record* other) {
         return other->claim.host.node == run.claim.host.node && other->slot == call.slot;
     });
 }

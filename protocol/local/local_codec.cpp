@@ -52,7 +52,7 @@ std::string read_fields(const ReceivedMap& map, ControlRequest& request) {
     if (!map.read("id", request.id)) return "id must be an unsigned integer";
     if (!is_version(map)) return "v must be 1, the version of this protocol";
     if (!map.read("type", request.type)) return "type must be a text, one of " + known_types();
-    if (std::find(request_types.begin(), request_types.end(), request.type) == request_types.end()) {
+    if (!std::ranges::contains(request_types, request.type)) {
         return in_quotes(request.type) + " is no known type, these are: " + known_types() +
                "; and of sessions: campaign, answer, alive, holds, revoked, resign";
     }

@@ -40,7 +40,7 @@ bool is_version(const ReceivedMap& map) {
 std::string in_quotes(std::string_view text) {
     constexpr std::size_t longest = 64;
     std::string quote{text.substr(0, longest)};
-    std::replace_if(quote.begin(), quote.end(), [](char c) { return c < ' ' || c > '~' || c == '"'; }, '?');
+    std::ranges::replace_if(quote, [](char c) { return c < ' ' || c > '~' || c == '"'; }, '?');
     return '"' + quote + (text.size() > longest ? "...\"" : "\"");
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <limits>
 #include <optional>
+#include <ranges>
 #include <span>
 #include <string>
 #include <string_view>
@@ -48,7 +49,7 @@ public:
     [[nodiscard]] bool has(std::string_view key) const { return !find(key).empty(); }
 
 private:
-    explicit ReceivedMap(std::span<const std::byte> frame) : frame_{frame.begin(), frame.end()} {}
+    explicit ReceivedMap(std::span<const std::byte> frame) : frame_{std::from_range, frame} {}
     [[nodiscard]] std::span<const std::byte> find(std::string_view key) const;  // The value; empty: there is none.
 
     std::vector<std::byte> frame_;

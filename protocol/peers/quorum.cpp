@@ -25,8 +25,7 @@ MembershipMark Membership::mark() const {
 }
 
 bool Membership::has(NodeId node) const {
-    return std::any_of(lists.begin(), lists.end(),
-                       [&](const auto& list) { return std::binary_search(list.begin(), list.end(), node); });
+    return std::ranges::any_of(lists, [&](const auto& list) { return std::ranges::binary_search(list, node); });
 }
 
 bool is_agreed(const Membership& list, bool new_state, Term floor) {
@@ -34,13 +33,13 @@ bool is_agreed(const Membership& list, bool new_state, Term floor) {
 }
 
 Membership single_list(std::vector<NodeId> voters) {
-    std::sort(voters.begin(), voters.end());
+    std::ranges::sort(voters);
     return {.generation = first_list, .phase = 0, .lists = {std::move(voters)}};
 }
 
 Quorum::Quorum(const Membership& membership) : lists_(membership.lists) {
     assert(!lists_.empty());
-    assert(std::none_of(lists_.begin(), lists_.end(), [](const auto& list) { return list.empty(); }));
+    assert(std::ranges::none_of(lists_, [](const auto& list) { return list.empty(); }));
 }
 
 std::size_t Quorum::voters() const {
@@ -56,7 +55,7 @@ bool Quorum::is_majority(std::size_t count, std::size_t voters) { return count >
 Time Quorum::quorum_th_largest(std::vector<Time> times) {
     assert(!times.empty());
     const auto nth = times.begin() + static_cast<std::ptrdiff_t>(majority_of(times.size()) - 1);
-    std::nth_element(times.begin(), nth, times.end(), std::greater<>{});
+    std::ranges::nth_element(times, nth, std::greater<>{});
     return *nth;
 }
 
@@ -79,8 +78,8 @@ bool Tally::refused_by(NodeId voter) const {
 }
 
 std::size_t Tally::grants() const {
-    return static_cast<std::size_t>(std::count_if(verdicts_.begin(), verdicts_.end(),
-                                                  [](const auto& entry) { return entry.second == Verdict::granted; }));
+    return static_cast<std::size_t>(
+        std::ranges::count_if(verdicts_, [](const auto& entry) { return entry.second == Verdict::granted; }));
 }
 
 }  // namespace bellwether::protocol

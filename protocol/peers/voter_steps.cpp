@@ -10,7 +10,7 @@ namespace {
 // Those of `list` that are not in `other`; both are sorted.
 std::vector<NodeId> without(const std::vector<NodeId>& list, const std::vector<NodeId>& other) {
     std::vector<NodeId> rest;
-    std::set_difference(list.begin(), list.end(), other.begin(), other.end(), std::back_inserter(rest));
+    std::ranges::set_difference(list, other, std::back_inserter(rest));
     return rest;
 }
 
@@ -33,7 +33,7 @@ std::optional<std::vector<NodeId>> next_voters(const VoterStep& step) {
     for (const NodeId node : without(step.wanted, step.present)) {
         if (!step.may_join(node)) continue;
         std::vector<NodeId> next = step.present;
-        next.insert(std::upper_bound(next.begin(), next.end(), node), node);
+        next.insert(std::ranges::upper_bound(next, node), node);
         if (step.is_backed(next)) return next;
     }
     return std::nullopt;

@@ -4,6 +4,7 @@
 #include <functional>
 #include <map>
 #include <optional>
+#include <ranges>
 
 #include "protocol/status/silence.hpp"
 #include "protocol/status/workers.hpp"
@@ -18,7 +19,7 @@ struct KnownVoter {
     bool is_known{};              // Its word on which nodes it hears is fresh.
     std::vector<NodeId> hears{};  // Sorted.
 
-    [[nodiscard]] bool hears_node(NodeId other) const { return std::binary_search(hears.begin(), hears.end(), other); }
+    [[nodiscard]] bool hears_node(NodeId other) const { return std::ranges::binary_search(hears, other); }
 };
 
 // A quarantine ends by itself within the time that an election takes; new state may stay for as long as a host is down.
@@ -36,8 +37,8 @@ std::vector<KnownVoter> voters_of(const Status& status) {
             {.id = peer.id, .votes = will_vote(peer) && !is_missed, .is_known = heard, .hears = peer.hears});
     }
     if (status.voter) voters.push_back(std::move(self));
-    for (KnownVoter& voter : voters) std::sort(voter.hears.begin(), voter.hears.end());
-    std::sort(voters.begin(), voters.end(), [](const KnownVoter& a, const KnownVoter& b) { return a.id < b.id; });
+    for (KnownVoter& voter : voters) std::ranges::sort(voter.hears);
+    std::ranges::sort(voters, [](const KnownVoter& a, const KnownVoter& b) { return a.id < b.id; });
     return voters;
 }
 
@@ -52,9 +53,8 @@ public:
         for (const WorkerStatus& worker : status.workers.named) workers_[worker.id] = reached_by(worker);
         if (is_worker(status, worker_id)) workers_[worker_id] = reached_by({.id = worker_id});
         for (const KnownVoter& voter : voters_) {
-            linked_.push_back(1 + static_cast<std::size_t>(
-                                      std::count_if(voters_.begin(), voters_.end(),
-                                                    [&](const KnownVoter& other) { return counts_on(voter, other); })));
+            linked_.push_back(1 + static_cast<std::size_t>(std::ranges::count_if(
+                                      voters_, [&](const KnownVoter& other) { return counts_on(voter, other); })));
         }
     }
 
@@ -110,8 +110,7 @@ private:
     }
 
     [[nodiscard]] const KnownVoter* find(NodeId node) const {
-        const auto place = std::lower_bound(voters_.begin(), voters_.end(), node,
-                                            [](const KnownVoter& voter, NodeId id) { return voter.id < id; });
+        const auto place = std::ranges::lower_bound(voters_, node, {}, &KnownVoter::id);
         return place != voters_.end() && place->id == node ? &*place : nullptr;
     }
 
@@ -167,18 +166,17 @@ std::size_t survived_by(const std::vector<NodeId>& nodes, const Status& status, 
         if (spare && is_worker(status, node)) by_workers = std::max(by_workers, *spare);
         if (spare) spares.push_back(*spare);
     }
-    std::sort(spares.begin(), spares.end(), std::greater<>{});
+    std::ranges::sort(spares, std::greater<>{});
     std::size_t deaths = 0;
     while (deaths + 1 < spares.size() && spares[deaths + 1] > deaths) ++deaths;
     return std::max(deaths, by_workers);
 }
 
 std::size_t survivable_failures(const Status& status, const Mesh& mesh, const std::vector<Death>& deaths) {
-    std::vector<NodeId> voters;
-    for (const KnownVoter& voter : mesh.voters()) voters.push_back(voter.id);
+    auto voters = mesh.voters() | std::views::transform(&KnownVoter::id) | std::ranges::to<std::vector>();
     std::size_t fewest = voters.size();
     const auto consider = [&](const std::vector<NodeId>& nodes, const auto& survives) {
-        const bool survives_one = std::all_of(deaths.begin(), deaths.end(), survives);
+        const bool survives_one = std::ranges::all_of(deaths, survives);
         fewest = std::min(fewest, std::max<std::size_t>(survived_by(nodes, status, mesh), survives_one ? 1 : 0));
     };
     consider(voters, [](const Death& death) { return death.has_quorum; });
@@ -189,7 +187,7 @@ std::size_t survivable_failures(const Status& status, const Mesh& mesh, const st
             continue;
         std::vector<NodeId> able = successors_in(status.elections[i]);
         const NodeId leader = status.elections[i].leader;
-        if (leader != nobody && std::find(able.begin(), able.end(), leader) == able.end()) able.push_back(leader);
+        if (leader != nobody && !std::ranges::contains(able, leader)) able.push_back(leader);
         if (!able.empty()) consider(able, [i](const Death& death) { return death.leaders[i] != nobody; });
     }
     return fewest;
@@ -204,8 +202,8 @@ Forecast forecast(const Status& status) {
     Forecast forecast;
     const auto add_death = [&](const KnownVoter& dead, bool is_voter) {
         Death death{.voter = dead.id};
-        death.has_quorum = std::any_of(mesh.voters().begin(), mesh.voters().end(),
-                                       [&](const KnownVoter& voter) { return mesh.can_lead_without(voter.id, dead); });
+        death.has_quorum = std::ranges::any_of(
+            mesh.voters(), [&](const KnownVoter& voter) { return mesh.can_lead_without(voter.id, dead); });
         for (const ElectionStatus& election : status.elections) {
             const bool may_change = is_voter || election.leader == dead.id;
             const NodeId next = may_change ? leader_without(dead, status, election, links, mesh) : election.leader;

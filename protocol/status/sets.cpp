@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <iterator>
+#include <ranges>
 #include <set>
 #include <utility>
 
@@ -23,7 +24,7 @@ std::set<NodeId> hosts_that_are_up(const Status& status) {
 }
 
 void complete_set(ShardSet& set, const Status& status) {
-    std::set<NodeId> hosts{set.hosts.begin(), set.hosts.end()};
+    std::set<NodeId> hosts{std::from_range, set.hosts};
     std::erase_if(hosts, [&](NodeId id) { return !is_worker(status, id); });
     std::set<NodeId> candidates;
     set.taken.clear();
@@ -33,7 +34,7 @@ void complete_set(ShardSet& set, const Status& status) {
         if (election.set != set.name.view() || election.shard >= set.shards) continue;
         if (election.shards == 0 && election.leader != nobody) set.taken.push_back(election.name);
         if (election.shards == 0) continue;
-        candidates.insert(election.candidates.begin(), election.candidates.end());
+        candidates.insert_range(election.candidates);
         is_in_use =
             is_in_use || election.leader != nobody || has_candidate(election) || election.service == Service::wanted;
         is_of_workers |= election.leader == nobody ? election.was_on_worker : is_worker(status, election.leader);
@@ -49,7 +50,7 @@ void complete_set(ShardSet& set, const Status& status) {
         const bool stands_by = is_of_workers && !hosts.contains(id) && !is_worker(status, id);
         stands_by ? set.standing_by.push_back(id) : void(hosts.insert(id));
     }
-    set.hosts = {hosts.begin(), hosts.end()};
+    set.hosts = {std::from_range, hosts};
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <ranges>
 #include <tuple>
 
 namespace bellwether::protocol {
@@ -59,7 +60,7 @@ std::vector<std::pair<NodeId, std::vector<std::string>>> missed_voters(const Sta
         for (const NodeId voter : worker.misses) missed[voter].push_back(worker.name);
     }
     for (auto& [voter, names] : missed) std::ranges::sort(names);
-    return {missed.begin(), missed.end()};
+    return {std::from_range, missed};
 }
 
 std::map<NodeId, std::size_t> shares_of_workers(const Status& status, const ShardSet& set) {
@@ -79,7 +80,7 @@ std::vector<std::string> hindered_workers(const Status& status, const ElectionSt
         const ShardSet* set = status.set_of(election.name);
         const bool is_meant =
             set == nullptr ? status.set_named(election.name) == nullptr : election.shard < set->shards;
-        if (is_meant) names.insert(names.end(), obstacle.workers.begin(), obstacle.workers.end());
+        if (is_meant) names.append_range(obstacle.workers);
     }
     std::ranges::sort(names);
     return names;

@@ -14,7 +14,7 @@ std::uint32_t metadata_version(const std::vector<std::uint8_t>& metadata) {
 }
 
 const Member* Setup::find(NodeId id) const {
-    const auto place = std::find_if(members.begin(), members.end(), [&](const Member& m) { return m.id == id; });
+    const auto place = std::ranges::find_if(members, [&](const Member& m) { return m.id == id; });
     return place == members.end() ? nullptr : &*place;
 }
 
@@ -36,9 +36,8 @@ std::vector<NodeId> Setup::voters() const {
 
 std::size_t Setup::better_voters() const {
     const Rank rank{own().priority, self};
-    return static_cast<std::size_t>(std::count_if(members.begin(), members.end(), [&](const Member& member) {
-        return member.voter && Rank{member.priority, member.id} > rank;
-    }));
+    return static_cast<std::size_t>(std::ranges::count_if(
+        members, [&](const Member& member) { return member.voter && Rank{member.priority, member.id} > rank; }));
 }
 
 std::string_view Setup::name_of(NodeId id) const {

@@ -24,9 +24,7 @@ void pack_anew(std::vector<std::byte>& bytes, const Write& write_values) {
     pack_behind(bytes, write_values);
 }
 
-void copy_behind(std::vector<std::byte>& bytes, const std::vector<std::byte>& more) {
-    bytes.insert(bytes.end(), more.begin(), more.end());
-}
+void copy_behind(std::vector<std::byte>& bytes, const std::vector<std::byte>& more) { bytes.append_range(more); }
 
 }  // namespace
 

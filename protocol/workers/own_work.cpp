@@ -1,6 +1,7 @@
 #include "protocol/workers/own_work.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 #include <variant>
 
@@ -260,7 +261,7 @@ std::string OwnWork::resting_work(Time now, bool is_worker) const {
         if (names.insert(seat.work.str()).second) how = ' ' + how_it_failed(*seat.run.end);
     }
     if (names.empty()) return "";
-    return joined(std::vector<std::string>{names.begin(), names.end()}) + (names.size() == 1 ? how : "");
+    return joined(std::vector<std::string>{std::from_range, names}) + (names.size() == 1 ? how : "");
 }
 
 // A set that was stopped keeps its record for the next process, but is no fault of this host meanwhile.

@@ -1,6 +1,7 @@
 #include "protocol/workers/roster.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <set>
 
 #include "protocol/msgpack/metadata.hpp"
@@ -139,7 +140,7 @@ void read_table(MsgpackReader& in, ElectionName& name, ElectionSettings& table) 
         in.list(priorities, max_nodes,
                 [&](auto& of_node) { in.array([&] { of_node = {read_voter_id(in), read_priority(in)}; }); });
     });
-    table.priorities = {priorities.begin(), priorities.end()};
+    table.priorities = {std::from_range, priorities};
 }
 
 void read_voter(MsgpackReader& in, RosterVoter& voter) {
@@ -162,8 +163,7 @@ void read_voter(MsgpackReader& in, RosterVoter& voter) {
 }
 
 bool has_each_once(const Roster& roster) {
-    std::set<ElectionName> names;
-    for (const auto& election : roster.elections) names.insert(election.first);
+    const auto names = roster.elections | std::views::keys | std::ranges::to<std::set>();
     const auto is_not_before = [](const RosterVoter& a, const RosterVoter& b) { return a.id >= b.id; };
     return names.size() == roster.elections.size() &&
            std::ranges::adjacent_find(roster.voters, is_not_before) == roster.voters.end();

@@ -201,7 +201,7 @@ private:
     // From one of the fullest workers to the emptiest that has at least two fewer.
     bool move_one() {
         std::vector<std::size_t> order(workers_.size());
-        std::iota(order.begin(), order.end(), std::size_t{});
+        std::ranges::iota(order, std::size_t{});
         std::ranges::stable_sort(order, {}, [&](std::size_t worker) { return shares_[worker].size(); });
         for (const std::size_t taker : order) {
             std::optional<std::size_t> found;

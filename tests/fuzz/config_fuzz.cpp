@@ -19,8 +19,7 @@ using node::Config;
 using node::ConfigErrors;
 
 bool is_line(const std::string& text) {
-    return !text.empty() &&
-           std::none_of(text.begin(), text.end(), [](char c) { return c == '\n' || c == '\x1b' || c == '\0'; });
+    return !text.empty() && std::ranges::none_of(text, [](char c) { return c == '\n' || c == '\x1b' || c == '\0'; });
 }
 
 void check(const ConfigErrors& errors) {

@@ -53,7 +53,7 @@ void Mutator::insert(std::vector<std::uint8_t> bytes) {
 void Mutator::write_over(const std::vector<std::uint8_t>& bytes) {
     const std::size_t begin = upto(input_.size());
     input_.resize(std::max(input_.size(), begin + bytes.size()));
-    std::copy(bytes.begin(), bytes.end(), input_.begin() + static_cast<Place>(begin));
+    std::ranges::copy(bytes, input_.begin() + static_cast<Place>(begin));
 }
 
 void Mutator::erase() {

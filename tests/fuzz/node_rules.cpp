@@ -16,8 +16,8 @@ namespace {
 
 // An election without a record has the term of the floor, its vote spent.
 ElectionRecord record_of(const Durable& record, const ElectionName& name) {
-    const auto place = std::find_if(record.elections.begin(), record.elections.end(),
-                                    [&](const ElectionRecord& election) { return election.name == name; });
+    const auto place =
+        std::ranges::find_if(record.elections, [&](const ElectionRecord& election) { return election.name == name; });
     return place == record.elections.end() ? ElectionRecord{name, record.floor, {}} : *place;
 }
 
@@ -94,7 +94,7 @@ void NodeRules::check(const Store& store) {
     require(record.largest_promise >= setup_->params.lease, "the largest promise is less than the own D");
     require(record.elections.size() <= max_elections, "more elections on disk than anyone may know");
     const auto before = [](const ElectionRecord& a, const ElectionRecord& b) { return a.name < b.name; };
-    require(std::is_sorted(record.elections.begin(), record.elections.end(), before), "elections are not sorted");
+    require(std::ranges::is_sorted(record.elections, before), "elections are not sorted");
     terms_never_fall(asked_for_, record);
     for (const ElectionRecord& election : record.elections) check_vote(election);
     asked_for_ = record;
@@ -236,7 +236,7 @@ bool NodeRules::somebody_acts(const ElectionName& election) const {
 void NodeRules::may_act(SessionId session, const session::Granted& told, bool is_grant) {
     const ElectionName& election = sessions_.at(session).election;
     const std::vector<Held> held = machine_->held();
-    const auto own = std::find_if(held.begin(), held.end(), [&](const Held& one) { return one.election == election; });
+    const auto own = std::ranges::find_if(held, [&](const Held& one) { return one.election == election; });
     // It may be extended, and granted the token of the next holder, in one step: what the node has is the latter.
     const bool is_held = own != held.end() && own->token.value / 1000 == told.token.value / 1000;
     require(is_held && (is_grant ? told.token == own->token : told.token <= own->token),

@@ -67,7 +67,7 @@ Input text(std::string_view of) { return {of.begin(), of.end()}; }
 Input scene(std::uint8_t nodes, std::uint8_t shape, std::uint8_t past,
             const std::vector<std::vector<std::uint8_t>>& acts) {
     Input input{static_cast<std::uint8_t>(nodes - 1), shape, past};
-    for (const auto& act : acts) input.insert(input.end(), act.begin(), act.end());
+    for (const auto& act : acts) input.append_range(act);
     return input;
 }
 
@@ -102,7 +102,7 @@ Seeds step_seeds() {
     };
     const Input frame = wire_seeds().at("vote_request");
     auto frame_comes = act(Act::frame_comes, frame.size());
-    frame_comes.insert(frame_comes.end(), frame.begin(), frame.end());
+    frame_comes.append_range(frame);
     return {
         {"alone", scene(1, 0, 0, {due, due, written, due, due, believed, due})},
         {"wins_of_three", scene(3, 2, 0, winning)},

@@ -17,8 +17,7 @@ namespace {
 
 Input input_of(std::span<const std::byte> frame) {
     Input input(frame.size());
-    std::transform(frame.begin(), frame.end(), input.begin(),
-                   [](std::byte byte) { return std::to_integer<std::uint8_t>(byte); });
+    std::ranges::transform(frame, input.begin(), [](std::byte byte) { return std::to_integer<std::uint8_t>(byte); });
     return input;
 }
 
@@ -99,7 +98,7 @@ std::vector<session::FromProcess> words_of_a_process(const session::Campaign& ca
 void append_frame(Input& input, const Frame& bytes) {
     const Input frame = input_of(bytes);
     input.push_back(static_cast<std::uint8_t>(frame.size()));
-    input.insert(input.end(), frame.begin(), frame.end());
+    input.append_range(frame);
 }
 
 }  // namespace

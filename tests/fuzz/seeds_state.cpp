@@ -19,8 +19,8 @@ Input header() {
     constexpr std::array<std::uint8_t, 16> begins{0x10, 0, 2, 2, 0, 0x40, 0x20, 0x20, 0, 0, 0, 1, 0, 0, 0, 1};
     Input bytes(1 + 4096);
     bytes[0] = as_the_file;
-    std::copy(magic.begin(), magic.end(), bytes.begin() + 1);
-    std::copy(begins.begin(), begins.end(), bytes.begin() + 17);
+    std::ranges::copy(magic, bytes.begin() + 1);
+    std::ranges::copy(begins, bytes.begin() + 17);
     bytes[1 + 59] = 1;  // UTF-8.
     bytes[1 + 100] = 0x0d;  // A leaf of the schema without a table.
     bytes[1 + 105] = 0x10;

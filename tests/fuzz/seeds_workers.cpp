@@ -19,7 +19,7 @@ Input choose(Act act, Input choices = {}) {
 
 Input in_a_row(std::initializer_list<Input> acts) {
     Input all;
-    for (const Input& act : acts) all.insert(all.end(), act.begin(), act.end());
+    for (const Input& act : acts) all.append_range(act);
     return all;
 }
 

@@ -80,9 +80,9 @@ Input content_of(const fs::path& file) {
 std::vector<Input> corpus_of(const fs::path& directory) {
     std::vector<fs::path> files;
     for (const auto& entry : fs::directory_iterator{directory}) files.push_back(entry.path());
-    std::sort(files.begin(), files.end());
+    std::ranges::sort(files);
     std::vector<Input> corpus;
-    std::transform(files.begin(), files.end(), std::back_inserter(corpus), content_of);
+    std::ranges::transform(files, std::back_inserter(corpus), content_of);
     return corpus;
 }
 

@@ -34,8 +34,7 @@ void put(const std::filesystem::path& file, const Input& bytes) {
 Input rest_of(Steering& choices) {
     const auto bytes = choices.rest();
     Input input(bytes.size());
-    std::transform(bytes.begin(), bytes.end(), input.begin(),
-                   [](std::byte byte) { return std::to_integer<std::uint8_t>(byte); });
+    std::ranges::transform(bytes, input.begin(), [](std::byte byte) { return std::to_integer<std::uint8_t>(byte); });
     return input;
 }
 

@@ -45,7 +45,7 @@ std::vector<std::string> environment_of(const Launch& launch) {
         if (text.starts_with("BELLWETHERD_") || text.starts_with("BELLWETHER_RUN_DIR=")) continue;
         if (std::ranges::none_of(launch.environment, replaces)) variables.emplace_back(text);
     }
-    variables.insert(variables.end(), launch.environment.begin(), launch.environment.end());
+    variables.append_range(launch.environment);
     return variables;
 }
 
@@ -67,7 +67,7 @@ public:
           arguments_{launch.program.string()},
           environment_{environment_of(launch)},
           parent_{::getpid()} {
-        arguments_.insert(arguments_.end(), launch.arguments.begin(), launch.arguments.end());
+        arguments_.append_range(launch.arguments);
         argument_pointers_ = pointers_to(arguments_);
         environment_pointers_ = pointers_to(environment_);
     }

@@ -27,7 +27,7 @@ node::Descriptor connected(int family, const sockaddr* address, socklen_t size) 
 
 node::Descriptor connected_to(const std::filesystem::path& path) {
     sockaddr_un address{.sun_family = AF_UNIX, .sun_path = {}};
-    std::copy(path.native().begin(), path.native().end(), std::begin(address.sun_path));
+    std::ranges::copy(path.native(), std::begin(address.sun_path));
     return connected(AF_UNIX, reinterpret_cast<const sockaddr*>(&address), sizeof address);
 }
 

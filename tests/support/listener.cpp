@@ -23,8 +23,7 @@ const Heard* Record::newest_of(const std::string& node, const protocol::Election
 
 std::vector<Heard> Record::since(protocol::Time time) const {
     std::vector<Heard> later;
-    std::copy_if(heard.begin(), heard.end(), std::back_inserter(later),
-                 [&](const Heard& each) { return each.received >= time; });
+    std::ranges::copy_if(heard, std::back_inserter(later), [&](const Heard& each) { return each.received >= time; });
     return later;
 }
 

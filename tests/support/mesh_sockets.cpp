@@ -107,8 +107,8 @@ std::vector<protocol::Event> take(node::Transport& transport) {
 }
 
 std::uint64_t value_of(const std::vector<protocol::Counter>& counters, std::string_view name) {
-    const auto found = std::find_if(counters.begin(), counters.end(),
-                                    [&](const protocol::Counter& counter) { return counter.name == name; });
+    const auto found =
+        std::ranges::find_if(counters, [&](const protocol::Counter& counter) { return counter.name == name; });
     return found == counters.end() ? 0 : found->value;
 }
 

@@ -290,7 +290,7 @@ void RealMesh::await_whole() {
     for (const std::string& name : names_) {
         await_status(name, "sees all others linked and voting", [](const cli::Json& status) {
             const cli::Json& peers = status.at("peers");
-            return std::all_of(peers.begin(), peers.end(), [](const cli::Json& peer) {
+            return std::ranges::all_of(peers, [](const cli::Json& peer) {
                 return cli::flag_of(peer, "link_up") && cli::flag_of(peer, "votes");
             });
         });

@@ -155,7 +155,7 @@ std::vector<Believed> History::believed() const {
     for (const auto& [key, source] : sources_) {
         if (source.open) all.push_back(*source.open);
     }
-    std::stable_sort(all.begin(), all.end(), [](const Believed& a, const Believed& b) { return a.begin < b.begin; });
+    std::ranges::stable_sort(all, [](const Believed& a, const Believed& b) { return a.begin < b.begin; });
     return all;
 }
 

@@ -147,9 +147,8 @@ void add_takeovers(ElectionReport& report, const History& history) {
 }  // namespace
 
 bool Report::is_safe() const {
-    return std::all_of(elections.begin(), elections.end(), [](const ElectionReport& report) {
-        return report.overlaps.empty() && report.token_faults.empty();
-    });
+    return std::ranges::all_of(
+        elections, [](const ElectionReport& report) { return report.overlaps.empty() && report.token_faults.empty(); });
 }
 
 Report make_report(const History& history) {
@@ -177,7 +176,7 @@ std::vector<Gap> gaps_of(std::vector<Believed> leaders, const History& history) 
 
 std::optional<Spread> spread_of(std::vector<Duration> lengths) {
     if (lengths.empty()) return std::nullopt;
-    std::sort(lengths.begin(), lengths.end());
+    std::ranges::sort(lengths);
     return Spread{.count = lengths.size(), .median = lengths[lengths.size() / 2], .max = lengths.back()};
 }
 

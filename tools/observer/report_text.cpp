@@ -168,8 +168,8 @@ std::string timeline(const History& history, const Report& report, Time begin) {
 std::string timeline(const History& history, const std::vector<Entry>& others, Time begin) {
     std::vector<Entry> entries;
     for (const Mark& mark : history.marks()) entries.emplace_back(mark.at, mark.verb + ' ' + mark.node);
-    entries.insert(entries.end(), others.begin(), others.end());
-    std::stable_sort(entries.begin(), entries.end(), [](const Entry& a, const Entry& b) { return a.first < b.first; });
+    entries.append_range(others);
+    std::ranges::stable_sort(entries, [](const Entry& a, const Entry& b) { return a.first < b.first; });
     std::string text;
     for (const auto& [at, what] : entries) text += seconds(at - begin) + what + '\n';
     return text;

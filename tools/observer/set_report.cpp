@@ -77,7 +77,7 @@ SetReport make_set_report(const History& history, const SetRules& rules, Time be
         } else if (!owners.empty() && report.shares.contains(owners.back().node)) {
             ++report.shares[owners.back().node];
         }
-        report.owned.insert(report.owned.end(), owners.begin(), owners.end());
+        report.owned.append_range(owners);
     }
     std::ranges::stable_sort(report.waits, {}, &Wait::end);
     return report;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <ranges>
 #include <set>
 #include <span>
 #include <vector>
@@ -28,7 +29,7 @@ std::string about_moves(std::span<const Wait> moves) {
         hosts.insert(move.next);
         longest = std::max(longest, move.length());
     }
-    return protocol::joined({hosts.begin(), hosts.end()}) + " got " + protocol::amount(moves.size(), "shard") +
+    return protocol::joined({std::from_range, hosts}) + " got " + protocol::amount(moves.size(), "shard") +
            "; no owner for " + (moves.size() > 1 ? "up to " : "") + protocol::text(longest);
 }
 
@@ -56,10 +57,7 @@ std::string set_timeline(const History& history, const SetReport& set, Time begi
 }
 
 std::string about_waits(const SetReport& set) {
-    std::vector<Duration> lengths;
-    lengths.reserve(set.waits.size());
-    for (const Wait& wait : set.waits) lengths.push_back(wait.length());
-    const auto spread = spread_of(std::move(lengths));
+    const auto spread = spread_of(set.waits | std::views::transform(&Wait::length) | std::ranges::to<std::vector>());
     if (!spread) return "no shard waited for an owner";
     return "shards waited " + times(spread->count) + " for an owner: median " + protocol::text(spread->median) +
            ", longest " + protocol::text(spread->max) + ", limit " + protocol::text(set.rules.max_wait);

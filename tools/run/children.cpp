@@ -13,6 +13,7 @@
 #include <ctime>
 #include <fstream>
 #include <memory>
+#include <ranges>
 #include <set>
 #include <string>
 #include <string_view>
@@ -87,7 +88,7 @@ std::vector<pid_t> own_children() {
     if (const std::unique_ptr<DIR, int (*)(DIR*)> proc{::opendir("/proc"), ::closedir}) {
         while (const dirent* entry = ::readdir(proc.get())) add_if_child(number_in(entry->d_name));
     }
-    return {children.begin(), children.end()};
+    return {std::from_range, children};
 }
 
 // Without WEXITED, Linux does not count the children that have ended, and fails with ECHILD if there are no others.

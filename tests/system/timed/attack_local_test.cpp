@@ -48,10 +48,7 @@ TEST(LocalProcessesInRealTime, ThatConnectMoreOftenThanThereAreDescriptorsEndNoD
         ASSERT_TRUE(mesh.process("alpha").runs());
         const auto is_turned_away = [](RawPeer& peer) { return peer.is_hung_up_on_within(0ms); };
         EXPECT_TRUE(eventually(
-            [&] {
-                return std::count_if(crowd.begin(), crowd.end(), is_turned_away) >=
-                       2 * too_many_connections - most_local;
-            },
+            [&] { return std::ranges::count_if(crowd, is_turned_away) >= 2 * too_many_connections - most_local; },
             patience));
         // And a member is still let in.
         mesh.kill("charlie");
@@ -88,10 +85,9 @@ protected:
         std::vector<std::string> arguments{"--reuid=65534", "--regid=65534"};
         arguments.push_back(groups.empty() ? "--clear-groups" : "--groups=" + groups);
         arguments.push_back(mesh->directory() / "bellwether");
-        arguments.insert(arguments.end(), words.begin(), words.end());
+        arguments.append_range(words);
         // What follows these words is the command of `run`.
-        arguments.insert(std::find(arguments.begin(), arguments.end(), "--"),
-                         {"--run-dir", mesh->run_dir("alpha").string()});
+        arguments.insert(std::ranges::find(arguments, "--"), {"--run-dir", mesh->run_dir("alpha").string()});
         return run({.program = "/usr/bin/setpriv", .arguments = std::move(arguments)});
     }
 

@@ -169,8 +169,8 @@ TEST(HandOverInRealTime, ASubscriberOfTheViewDelaysNothing) {
     EXPECT_NE(await_successor(mesh, first).leader, first.leader);
     EXPECT_EQ(words_of_handover(mesh, first.leader), "0 us");
     const Record record = mesh.listener().record();
-    EXPECT_TRUE(std::none_of(record.heard.begin(), record.heard.end(),
-                             [](const Heard& heard) { return heard.said.valid_until.has_value(); }));
+    EXPECT_TRUE(
+        std::ranges::none_of(record.heard, [](const Heard& heard) { return heard.said.valid_until.has_value(); }));
 }
 
 }  // namespace

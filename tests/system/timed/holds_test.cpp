@@ -144,7 +144,7 @@ TEST_F(Checked, ACheckThatHangsOnAllHostsMovesNoLeaderAndEndsWithTheDaemon) {
     };
     EXPECT_TRUE(eventually([&] {
         const auto all = lines_of(content_of(pids));
-        return !all.empty() && std::none_of(all.begin(), all.end(), is_left);
+        return !all.empty() && std::ranges::none_of(all, is_left);
     }));
 }
 

@@ -16,9 +16,8 @@ using protocol::Time;
 
 // When a process could first act under a token above this one.
 Time first_belief_above(protocol::Token token, const Record& record) {
-    const auto found = std::find_if(record.heard.begin(), record.heard.end(), [&](const Heard& heard) {
-        return heard.is_believable() && heard.said.token > token;
-    });
+    const auto found = std::ranges::find_if(
+        record.heard, [&](const Heard& heard) { return heard.is_believable() && heard.said.token > token; });
     return found == record.heard.end() ? protocol::never : found->received;
 }
 

@@ -75,7 +75,7 @@ protected:
 
     void start_run(const std::string& name) {
         std::vector<std::string> arguments{"run", "--run-dir", mesh_.run_dir(name), "--election", "work"};
-        arguments.insert(arguments.end(), options_.begin(), options_.end());
+        arguments.append_range(options_);
         arguments.insert(arguments.end(), {"--", tests::bin_dir() / "only-one", lock_, log_});
         runs_[name] = std::make_unique<ChildProcess>(
             Launch{.program = bellwether(), .arguments = arguments, .output = errors_of(name)});
@@ -164,7 +164,7 @@ TEST_F(RunOnFiveHosts, TheNextCommandStartsWithoutWaitingForALease) {
         // Anew: after each command that ends it waits longer before it stands again.
         start_run(node);
     }
-    std::sort(waits.begin(), waits.end());
+    std::ranges::sort(waits);
     std::cout << "from the death to the next start: median " << waits[waits.size() / 2] << " ms, most " << waits.back()
               << " ms of " << waits.size() << '\n';
     EXPECT_LT(waits[waits.size() / 2], is_benchmark() ? 250.0 : ms(long_lease / 2));
@@ -194,7 +194,7 @@ TEST_F(RunOnFiveHosts, TheCommandIsGoneBeforeItsLeaseIsOverWhenTheDaemonIsKilled
         if (i % 2 == 1) mesh_.resume(last.node);
         mesh_.await_whole();
     }
-    std::sort(margins.begin(), margins.end());
+    std::ranges::sort(margins);
     std::cout << "left before the lease is over: least " << margins.front() << " ms, median "
               << margins[margins.size() / 2] << " ms of " << margins.size() << '\n';
 }

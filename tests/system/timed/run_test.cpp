@@ -37,9 +37,9 @@ class RunInRealTime : public ::testing::Test {
 protected:
     void start(std::vector<std::string> options, std::vector<std::string> command) {
         std::vector<std::string> arguments{"run", "--run-dir", run_dir_, "--election", "work"};
-        arguments.insert(arguments.end(), options.begin(), options.end());
+        arguments.append_range(options);
         arguments.emplace_back("--");
-        arguments.insert(arguments.end(), command.begin(), command.end());
+        arguments.append_range(command);
         process_ = std::make_unique<ChildProcess>(
             Launch{.program = bellwether(), .arguments = arguments, .output = output_, .errors = errors_});
     }

@@ -67,7 +67,7 @@ protected:
             arguments.insert(arguments.end(),
                              {"--bounding-set=-all", "--reuid=" + user, "--regid=" + user, "--clear-groups"});
         }
-        arguments.insert(arguments.end(), words.begin(), words.end());
+        arguments.append_range(words);
         return {.program = "/usr/bin/setpriv", .arguments = std::move(arguments), .output = host.path() / "log"};
     }
 

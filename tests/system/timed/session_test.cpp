@@ -73,7 +73,7 @@ TEST(SessionsWithoutPreemptionInRealTime, TheNextHostDoesNotWaitForTheLease) {
         milliseconds.push_back(std::chrono::duration<double, std::milli>(grant.heard - death).count());
         holder = std::move(next);
     }
-    std::sort(milliseconds.begin(), milliseconds.end());
+    std::ranges::sort(milliseconds);
     std::cout << "from the death of the holder to the grant on the next host: median " << milliseconds[trials / 2]
               << " ms, max of " << trials << " " << milliseconds.back() << " ms\n";
     EXPECT_LT(milliseconds[trials / 2], is_benchmark() ? 150 : long_lease.count() / 2);

@@ -25,7 +25,7 @@ protected:
 
     [[nodiscard]] Launch watch(const std::string& command, std::vector<std::string> more = {}) const {
         std::vector<std::string> words{"watch", "--run-dir", mesh.run_dir("charlie"), "--exec", command};
-        words.insert(words.end(), more.begin(), more.end());
+        words.append_range(more);
         return {.program = bellwether(), .arguments = std::move(words), .output = output};
     }
     [[nodiscard]] std::vector<std::string> lines() const {

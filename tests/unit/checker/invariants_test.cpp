@@ -224,7 +224,7 @@ TEST(Invariants, S5AMajorityStandsBehindALeaseAsLongAsItRuns) {
     watch.win(one, {1}, 1s, 1300ms);
     std::vector<NodeId> behind{{1}, {2}};
     const auto stands_behind = [&](NodeId voter, const ElectionName& /*election*/, const Instance& leader) {
-        return leader == one && std::find(behind.begin(), behind.end(), voter) != behind.end();
+        return leader == one && std::ranges::contains(behind, voter);
     };
     watch.invariants.votes_stand(Watch::at(1s), stands_behind);
     EXPECT_THAT(watch.reports, IsEmpty());

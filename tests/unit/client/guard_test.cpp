@@ -110,7 +110,7 @@ TEST_F(GuardAgainstTheRealClock, AnswersAboutAsFastAsTheClock) {
         answer_ns = (cpu_ns() - middle) / calls;
         ratios.push_back(answer_ns * calls / (middle - begin));
     }
-    std::nth_element(ratios.begin(), ratios.begin() + 2, ratios.end());
+    std::ranges::nth_element(ratios, ratios.begin() + 2);
     std::cout << "may_act() takes " << answer_ns << " ns, " << ratios[2] << " times a look at the clock\n";
     EXPECT_NE(seen, 0);
     EXPECT_EQ(yes, 5 * calls);

@@ -103,7 +103,7 @@ TEST_F(Subcommand, WatchPrintsALinePerChange) {
     tell("charlie");
     EXPECT_EQ(exit_status.get(), exit_done);
     const std::string printed = ::testing::internal::GetCapturedStdout();
-    EXPECT_EQ(std::count(printed.begin(), printed.end(), '\n'), 2);
+    EXPECT_EQ(std::ranges::count(printed, '\n'), 2);
     EXPECT_NE(printed.find("charlie leads"), std::string::npos) << printed;
 }
 

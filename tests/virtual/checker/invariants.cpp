@@ -52,9 +52,8 @@ void Invariants::end_others(TrueTime now, const Instance& self, const std::vecto
     std::erase_if(present_, [&](const Present& present) {
         if (present.leader != self) return false;
         Leadership& leadership = leaderships_[present.index];
-        const bool goes_on = std::any_of(held.begin(), held.end(), [&](const Held& one) {
-            return one.election == present.election && one.term == leadership.term;
-        });
+        const bool goes_on = std::ranges::any_of(
+            held, [&](const Held& one) { return one.election == present.election && one.term == leadership.term; });
         if (goes_on) return false;
         leadership.until = now;
         Belief& own = belief(elections_[present.election], self);
@@ -73,16 +72,14 @@ Time Invariants::latest(const Belief& belief) {
 }
 
 Invariants::Belief& Invariants::belief(Watched& watched, const Instance& node) {
-    const auto place = std::find_if(watched.beliefs.begin(), watched.beliefs.end(),
-                                    [&](const Belief& belief) { return belief.node == node; });
+    const auto place = std::ranges::find_if(watched.beliefs, [&](const Belief& belief) { return belief.node == node; });
     return place == watched.beliefs.end() ? watched.beliefs.emplace_back(Belief{.node = node}) : *place;
 }
 
 void Invariants::leads(TrueTime now, const Instance& self, const Held& held, const LocalClock& clock) {
     Watched& watched = elections_[held.election];
-    const auto known = std::find_if(present_.begin(), present_.end(), [&](const Present& present) {
-        return present.leader == self && present.election == held.election;
-    });
+    const auto known = std::ranges::find_if(
+        present_, [&](const Present& present) { return present.leader == self && present.election == held.election; });
     if (known == present_.end()) {
         leadership_begins(now, self, held, watched);
     } else if (leaderships_[known->index].token != held.token) {
@@ -128,7 +125,7 @@ void Invariants::next_holder(const Instance& self, const Held& held, Watched& wa
 }
 
 std::size_t Invariants::durable_votes(const ElectionName& election, Term term, const Instance& leader) const {
-    return static_cast<std::size_t>(std::count_if(voted_.begin(), voted_.end(), [&](const auto& entry) {
+    return static_cast<std::size_t>(std::ranges::count_if(voted_, [&](const auto& entry) {
         const auto place = entry.second.find({election, term});
         return place != entry.second.end() && place->second.to == leader;
     }));
@@ -149,10 +146,9 @@ void Invariants::votes_stand(TrueTime now, const StandsBehind& stands_behind) {
         // One that stands still may not have noticed that its lease is over.
         if (belief(elections_[present.election], present.leader).until <= now) continue;
         const auto lists = lists_for(present.leader);
-        const bool do_stand = std::any_of(lists.begin(), lists.end(), [&](const std::vector<NodeId>& voters) {
-            const auto behind = std::count_if(voters.begin(), voters.end(), [&](NodeId voter) {
-                return stands_behind(voter, present.election, present.leader);
-            });
+        const bool do_stand = std::ranges::any_of(lists, [&](const std::vector<NodeId>& voters) {
+            const auto behind = std::ranges::count_if(
+                voters, [&](NodeId voter) { return stands_behind(voter, present.election, present.leader); });
             return static_cast<std::size_t>(behind) >= majority_of(voters.size());
         });
         if (!do_stand) {
@@ -251,7 +247,7 @@ void Invariants::is_news(Watched& watched, const Instance& speaker, const Announ
     const bool is_same = last.by == word.by && last.leader == word.leader;
     if (!is_same || word.token > last.token || (word.token == last.token && word.reason == last.reason)) return;
     const std::pair last_term{announcement.election, Term{last.token.value / 1000}};
-    const bool is_voted_for = std::any_of(voted_.begin(), voted_.end(), [&](const auto& entry) {
+    const bool is_voted_for = std::ranges::any_of(voted_, [&](const auto& entry) {
         return std::any_of(entry.second.upper_bound(last_term), entry.second.end(), [&](const auto& vote) {
             return vote.first.first == announcement.election &&
                    (vote.second.to.node == word.leader || word.token == Token{});
@@ -280,8 +276,8 @@ void Invariants::exists(const Watched& watched, const Instance& speaker, const A
 }
 
 bool Invariants::has_led(const ElectionName& election, const Instance& node) const {
-    return std::any_of(leaderships_.begin(), leaderships_.end(),
-                       [&](const Leadership& past) { return past.leader == node && past.election == election; });
+    return std::ranges::any_of(
+        leaderships_, [&](const Leadership& past) { return past.leader == node && past.election == election; });
 }
 
 // The proof assumes that a ceiling tells of each vote that may have counted.
@@ -350,7 +346,7 @@ void Invariants::sent(const Send& send, const Durable& disk) {
 // --- What is written ---
 
 bool Invariants::was_won(const ElectionName& election, Term term, const Instance& by) const {
-    return std::any_of(leaderships_.begin(), leaderships_.end(), [&](const Leadership& past) {
+    return std::ranges::any_of(leaderships_, [&](const Leadership& past) {
         return past.election == election && past.term == term && past.leader == by;
     });
 }

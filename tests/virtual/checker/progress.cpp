@@ -12,9 +12,7 @@ std::string ms(Duration span) {
     return std::to_string(std::chrono::floor<std::chrono::milliseconds>(span).count()) + " ms";
 }
 
-bool has(const std::vector<Instance>& list, const Instance& instance) {
-    return std::find(list.begin(), list.end(), instance) != list.end();
-}
+bool has(const std::vector<Instance>& list, const Instance& instance) { return std::ranges::contains(list, instance); }
 
 }  // namespace
 
@@ -24,7 +22,7 @@ void Progress::breach(std::string_view number, const ElectionName& election, con
 
 bool Progress::is_favourite(NodeId node) const {
     const auto& favourites = expectation_->favourites;
-    return favourites.empty() || std::find(favourites.begin(), favourites.end(), node) != favourites.end();
+    return favourites.empty() || std::ranges::contains(favourites, node);
 }
 
 bool Progress::is_steady(TrueTime now, const Watched& watched) const {
@@ -35,8 +33,7 @@ bool Progress::is_steady(TrueTime now, const Watched& watched) const {
 void Progress::stepped(TrueTime now, const Instance& self, const std::vector<Held>& held) {
     if (held.empty() && !has(leading_, self)) return;
     for (auto& [name, watched] : elections_) {
-        const bool leads =
-            std::any_of(held.begin(), held.end(), [&, &n = name](const Held& one) { return one.election == n; });
+        const bool leads = std::ranges::any_of(held, [&, &n = name](const Held& one) { return one.election == n; });
         if (!leads && std::erase(watched.leaders, self) != 0) {
             compare(now, name, watched);
         }
@@ -81,7 +78,7 @@ void Progress::compare(TrueTime now, const ElectionName& name, Watched& watched)
     bool agreed = !watched.leaders.empty();
     if (agreed && expectation_) {
         const NodeId leader = watched.leaders.back().node;
-        agreed = std::all_of(expectation_->knowing.begin(), expectation_->knowing.end(), [&](NodeId node) {
+        agreed = std::ranges::all_of(expectation_->knowing, [&](NodeId node) {
             const auto known = watched.known.find(node);
             return known != watched.known.end() && known->second == leader;
         });
@@ -160,8 +157,8 @@ void Progress::look(TrueTime now) {
             breach(watched.leaders.empty() ? "L1" : "L8", name,
                    "no leader that all know for " + ms(now - missing_since));
         }
-        const bool is_led = std::any_of(watched.leaders.begin(), watched.leaders.end(),
-                                        [&](const Instance& leader) { return is_favourite(leader.node); });
+        const bool is_led =
+            std::ranges::any_of(watched.leaders, [&](const Instance& leader) { return is_favourite(leader.node); });
         if (!is_led && now >= std::max(expectation_->since, wait_until_) + expectation_->favourite_within) {
             breach("L5", name, std::to_string(watched.last_leader.value) + " leads, though a better one could");
         }

@@ -29,9 +29,8 @@ Counts cost(const World& world, Kind kind, std::size_t seat) {
         case Kind::cut: of(price, Fault::cut) = 1; break;
         case Kind::rest:
             of(price, Fault::slow_write) = world.seats[seat]->writing ? 1 : 0;
-            of(price, Fault::delay) = static_cast<std::uint8_t>(
-                std::count_if(world.letters.begin(), world.letters.end(),
-                              [&](const Letter& letter) { return world.has_arrived(letter, seat); }));
+            of(price, Fault::delay) = static_cast<std::uint8_t>(std::ranges::count_if(
+                world.letters, [&](const Letter& letter) { return world.has_arrived(letter, seat); }));
             break;
         case Kind::timer:
         case Kind::deliver:
@@ -92,11 +91,9 @@ std::vector<std::size_t> arrived(const World& world, std::size_t seat) {
         const Letter& letter = world.letters[i];
         return std::tuple{letter.sent_at, letter.from, letter.is_heartbeat, letter.fingerprint};
     };
-    std::sort(indices.begin(), indices.end(), [&](std::size_t a, std::size_t b) { return key(a) < key(b); });
+    std::ranges::sort(indices, [&](std::size_t a, std::size_t b) { return key(a) < key(b); });
     // Of the same letters one is as good as the other.
-    indices.erase(
-        std::unique(indices.begin(), indices.end(), [&](std::size_t a, std::size_t b) { return key(a) == key(b); }),
-        indices.end());
+    indices.erase(std::ranges::unique(indices, {}, key).begin(), indices.end());
     return indices;
 }
 

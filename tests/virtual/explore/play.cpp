@@ -73,17 +73,16 @@ World Play::first() {
         while (world.at < enough || world.turn != 0) {
             go_on_fairly(world);
         }
-        if (!std::any_of(world.seats.begin(), world.seats.end(), [](const auto& seat) { return seat->leads; })) {
+        if (!std::ranges::any_of(world.seats, [](const auto& seat) { return seat->leads; })) {
             throw std::invalid_argument{"with these numbers nobody ever leads, though nothing goes wrong"};
         }
     }
     if (setting_.bounds.start == Start::adds || setting_.bounds.start == Start::removes) {
         const auto changes_voters = [](const auto& seat) {
             const std::vector<Held> held = seat->machine ? seat->machine->held() : std::vector<Held>{};
-            return std::any_of(held.begin(), held.end(),
-                               [](const Held& one) { return one.election == voters_election(); });
+            return std::ranges::any_of(held, [](const Held& one) { return one.election == voters_election(); });
         };
-        while (std::none_of(world.seats.begin(), world.seats.end(), changes_voters) || world.turn != 0) {
+        while (std::ranges::none_of(world.seats, changes_voters) || world.turn != 0) {
             go_on_fairly(world);
         }
     }
@@ -350,10 +349,10 @@ void Play::crash(World& world, std::size_t at, bool after_write) {
 // A seat without anything to do has no turn of its own.
 void Play::next_turn(World& world) const {
     const auto is_idle = [&](std::size_t seat) {
-        return !world.seats[seat]->machine ||
-               (!world.seats[seat]->writing && !world.is_due(seat, setting_) &&
-                std::none_of(world.letters.begin(), world.letters.end(),
-                             [&](const Letter& letter) { return world.has_arrived(letter, seat); }));
+        return !world.seats[seat]->machine || (!world.seats[seat]->writing && !world.is_due(seat, setting_) &&
+                                               std::ranges::none_of(world.letters, [&](const Letter& letter) {
+                                                   return world.has_arrived(letter, seat);
+                                               }));
     };
     do {
         ++world.turn;

@@ -214,7 +214,7 @@ Condition leads(Id node) {
 Condition all_follow(Id node) {
     return {"all follow " + of(node), [node](const Cluster& cluster) {
                 const auto ids = cluster.nodes();
-                return leads(node).holds(cluster) && std::all_of(ids.begin(), ids.end(), [&](Id id) {
+                return leads(node).holds(cluster) && std::ranges::all_of(ids, [&](Id id) {
                            return !cluster.runs(id) || cluster.election(id).leader == NodeId{node};
                        });
             }};
@@ -223,7 +223,7 @@ Condition all_follow(Id node) {
 Condition somebody_leads() {
     return {"somebody leads", [](const Cluster& cluster) {
                 const auto ids = cluster.nodes();
-                return std::any_of(ids.begin(), ids.end(), [&](Id id) { return leads(id).holds(cluster); });
+                return std::ranges::any_of(ids, [&](Id id) { return leads(id).holds(cluster); });
             }};
 }
 

@@ -19,7 +19,7 @@ Bug planted_bug = bug_of_environment();
 
 const Mutant* mutant_named(std::string_view name) {
     const auto& all = all_mutants();
-    const auto place = std::find_if(all.begin(), all.end(), [&](const Mutant& one) { return one.name == name; });
+    const auto place = std::ranges::find_if(all, [&](const Mutant& one) { return one.name == name; });
     return place == all.end() ? nullptr : &*place;
 }
 

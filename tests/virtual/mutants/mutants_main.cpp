@@ -88,7 +88,7 @@ int run(const Call& call) {
             took.push_back(*seeds);
         }
     }
-    std::sort(took.begin(), took.end());
+    std::ranges::sort(took);
     std::printf(
         "%zu bugs: %zu caught by simulation, half of them by seed %llu; %zu by a directed test; %zu not caught\n",
         took.size() + tested + free, took.size(),

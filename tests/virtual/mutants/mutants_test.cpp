@@ -39,7 +39,7 @@ TEST(Mutants, AreCaughtWithin1000SeedsInHalfOfTheCases) {
         if (mutant.seed != 0) seeds.push_back(mutant.seed);
     }
     ASSERT_GE(seeds.size(), 25U);
-    std::sort(seeds.begin(), seeds.end());
+    std::ranges::sort(seeds);
     EXPECT_LE(seeds[seeds.size() / 2], 1'000U);
 }
 

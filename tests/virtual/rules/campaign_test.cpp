@@ -65,7 +65,7 @@ TEST(TheTerm, IsOneMoreThanAnyThatWasToldInAReply) {
     stage.elapse(1s);
     ASSERT_TRUE(campaigns(stage));
     const auto asked = stage.sent<VoteRequest>();
-    const auto first = std::find_if(asked.begin(), asked.end(), [](const VoteRequest& r) { return !r.probe; });
+    const auto first = std::ranges::find_if(asked, [](const VoteRequest& r) { return !r.probe; });
     EXPECT_EQ(first->term, Term{41});
 }
 

@@ -12,7 +12,7 @@ using namespace protocol;
 
 PeerStatus status_of(const Stage& stage, Id id) {
     const auto peers = stage.status().peers;
-    return *std::find_if(peers.begin(), peers.end(), [&](const PeerStatus& peer) { return peer.id == NodeId{id}; });
+    return *std::ranges::find_if(peers, [&](const PeerStatus& peer) { return peer.id == NodeId{id}; });
 }
 
 // --- Support ---

@@ -22,8 +22,7 @@ VoteRequest request_in(Peer& peer, const std::string& election, Term term) {
 
 bool knows(const Stage& stage, const std::string& election) {
     const auto elections = stage.status().elections;
-    return std::any_of(elections.begin(), elections.end(),
-                       [&](const ElectionStatus& status) { return status.name == named(election); });
+    return std::ranges::any_of(elections, [&](const ElectionStatus& status) { return status.name == named(election); });
 }
 
 // docs/control.md, "Each peer"
@@ -161,7 +160,7 @@ TEST(Forgetting, NoCommitHasNeitherTheRecordNorTheFloor) {
     ASSERT_FALSE(stage.of<Store>().empty());
     for (const Store& store : stage.of<Store>()) {
         const auto& records = store.record.elections;
-        const bool has_record = std::any_of(records.begin(), records.end(), [](const ElectionRecord& record) {
+        const bool has_record = std::ranges::any_of(records, [](const ElectionRecord& record) {
             return record.name == named("spare") && record.term >= Term{12};
         });
         EXPECT_TRUE(has_record || store.record.floor >= Term{12});

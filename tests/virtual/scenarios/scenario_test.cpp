@@ -23,7 +23,7 @@ std::vector<std::string> stories() {
             names.push_back(entry.path().stem().string());
         }
     }
-    std::sort(names.begin(), names.end());
+    std::ranges::sort(names);
     return names;
 }
 

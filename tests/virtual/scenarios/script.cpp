@@ -189,7 +189,7 @@ bool Script::do_to_wires(const Words& words) {
     } else if (reads(words, "cut N -> N votes")) {
         mesh().cut_one_way(id(words[1]), id(words[3]), Channel::votes);
     } else if (words[0] == "split") {
-        const auto bar = std::find(words.begin(), words.end(), "|");
+        const auto bar = std::ranges::find(words, "|");
         if (bar == words.end()) throw ConfigError{"a split has two sides: split 1 2 | 3 4 5"};
         for (auto one = words.begin() + 1; one != bar; ++one) {
             for (auto other = bar + 1; other != words.end(); ++other) {

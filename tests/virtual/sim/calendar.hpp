@@ -50,7 +50,7 @@ public:
         entry.when = when;
         entry.order = ++last_order_;
         entries_.push_back(entry);
-        std::push_heap(entries_.begin(), entries_.end(), later);
+        std::ranges::push_heap(entries_, later);
     }
 
     [[nodiscard]] protocol::TrueTime next() const {
@@ -58,7 +58,7 @@ public:
     }
 
     Entry take() {
-        std::pop_heap(entries_.begin(), entries_.end(), later);
+        std::ranges::pop_heap(entries_, later);
         const Entry entry = entries_.back();
         entries_.pop_back();
         return entry;

@@ -80,9 +80,9 @@ Totals campaign(const Options& options, std::uint64_t first, std::uint64_t last,
     }
     totals.wall_s = std::chrono::duration<double>(std::chrono::steady_clock::now() - begin).count();
     totals.cpu_s = cpu_seconds() - cpu_begin;
-    std::sort(totals.waits.begin(), totals.waits.end());
-    std::sort(totals.failures.begin(), totals.failures.end(),
-              [](const Failure& a, const Failure& b) { return a.options.seed < b.options.seed; });
+    std::ranges::sort(totals.waits);
+    std::ranges::sort(totals.failures,
+                      [](const Failure& a, const Failure& b) { return a.options.seed < b.options.seed; });
     return totals;
 }
 

@@ -39,7 +39,7 @@ const std::vector<NamedMix>& all_mixes() {
 
 std::string_view name_of(Mix mix) {
     const auto& mixes = all_mixes();
-    return std::find_if(mixes.begin(), mixes.end(), [&](const NamedMix& named) { return named.mix == mix; })->name;
+    return std::ranges::find_if(mixes, [&](const NamedMix& named) { return named.mix == mix; })->name;
 }
 
 std::optional<Mix> mix_named(std::string_view name) {

@@ -9,9 +9,7 @@ using namespace protocol;
 
 namespace {
 
-bool has(const std::vector<NodeId>& list, NodeId node) {
-    return std::find(list.begin(), list.end(), node) != list.end();
-}
+bool has(const std::vector<NodeId>& list, NodeId node) { return std::ranges::contains(list, node); }
 
 }  // namespace
 
@@ -70,7 +68,7 @@ void Planner::draw_rest() {
     const auto can_lead = [&](NodeId id) {
         return id.value <= voters_ && !has(rest_, id) && plan_.nodes[id.value - 1U].setup.own().priority.value > 0;
     };
-    if (std::none_of(plan_.expectation.knowing.begin(), plan_.expectation.knowing.end(), can_lead)) {
+    if (std::ranges::none_of(plan_.expectation.knowing, can_lead)) {
         rest_.clear();
     }
     std::erase_if(plan_.expectation.knowing, [&](NodeId id) { return has(rest_, id); });

@@ -15,7 +15,7 @@ void Planner::draw_members() {
     for (std::uint64_t edit = 0; edit < edits; ++edit) {
         const std::uint64_t count = dice_.between(1, std::min<std::uint64_t>(nodes_, 5));
         const auto may_lead = [&] {
-            return std::any_of(plan_.nodes.begin(), plan_.nodes.end(), [&](const NodePlan& node) {
+            return std::ranges::any_of(plan_.nodes, [&](const NodePlan& node) {
                 return ((voters >> node.setup.self.value) & 1U) != 0 && node.setup.own().priority.value > 0;
             });
         };

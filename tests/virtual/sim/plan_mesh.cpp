@@ -44,7 +44,7 @@ void Plan::allow_overtime() {
 }
 
 void Plan::sort_faults() {
-    std::stable_sort(faults.begin(), faults.end(), [](const Fault& a, const Fault& b) { return a.at < b.at; });
+    std::ranges::stable_sort(faults, [](const Fault& a, const Fault& b) { return a.at < b.at; });
     for (std::size_t i = 0; i < faults.size(); ++i) faults[i].index = i;
 }
 
@@ -179,8 +179,7 @@ void Planner::draw_node(NodeId id, const Params& params, const ElectionSettings&
     if (plan_.options.seed % 8 == 7) {
         node.setup.elections.emplace_back(ElectionName::parse("backup").value(), election);
     }
-    std::sort(node.setup.elections.begin(), node.setup.elections.end(),
-              [](const auto& a, const auto& b) { return a.first < b.first; });
+    std::ranges::sort(node.setup.elections, [](const auto& a, const auto& b) { return a.first < b.first; });
     Member member;
     member.id = id;
     member.name = "n" + std::to_string(id.value);

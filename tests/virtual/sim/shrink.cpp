@@ -45,7 +45,7 @@ Options shrunk(const Options& failing, std::size_t most_runs) {
     const auto before = run(failing).violation;
     if (!before || before->number == not_as_told) return failing;  // With fewer faults it would tell another story.
     std::vector<std::size_t> all(make_plan(failing).faults.size());
-    std::iota(all.begin(), all.end(), std::size_t{0});
+    std::ranges::iota(all, std::size_t{0});
     Options best = failing;
     best.only_faults = fewest(failing.only_faults.value_or(all), most_runs, [&](const std::vector<std::size_t>& kept) {
         Options smaller = failing;

@@ -18,13 +18,11 @@ using testing::IsEmpty;
 
 std::vector<std::size_t> first(std::size_t count) {
     std::vector<std::size_t> all(count);
-    std::iota(all.begin(), all.end(), std::size_t{0});
+    std::ranges::iota(all, std::size_t{0});
     return all;
 }
 
-bool has(const std::vector<std::size_t>& list, std::size_t fault) {
-    return std::find(list.begin(), list.end(), fault) != list.end();
-}
+bool has(const std::vector<std::size_t>& list, std::size_t fault) { return std::ranges::contains(list, fault); }
 
 TEST(Shrinking, KeepsTheFaultsThatMatter) {
     const auto two = [](const auto& kept) { return has(kept, 13) && has(kept, 42); };

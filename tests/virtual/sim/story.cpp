@@ -184,8 +184,7 @@ std::vector<NodeId> StoryReader::nodes(StoryLine& line) const {
 void StoryReader::file(StoryLine& line) {
     std::vector<Member> known;
     for (const NodeId id : nodes(line)) known.push_back(members_[id.value - 1U]);
-    if (std::none_of(known.begin(), known.end(), [](const Member& one) { return one.voter; }))
-        line.refuse("a file needs a voter");
+    if (std::ranges::none_of(known, [](const Member& one) { return one.voter; })) line.refuse("a file needs a voter");
     for (const Member& member : known) plan_.nodes[member.id.value - 1U].setup.members = known;
 }
 
@@ -324,12 +323,12 @@ void StoryReader::check(const StoryLine& last) const {
     if (members_.empty()) last.refuse("the story has no node: write lines like \"node 1\"");
     if (plan_.end <= TrueTime{}) last.refuse("the duration must be longer than 0s");
     const auto is_leader = [](const Member& member) { return member.voter && member.priority.value > 0; };
-    if (std::none_of(members_.begin(), members_.end(), is_leader)) last.refuse("no node of the story may lead");
+    if (std::ranges::none_of(members_, is_leader)) last.refuse("no node of the story may lead");
     if (expects_leader_ && plan_.expectation.since >= plan_.end) {
         last.refuse("what is expected since a moment after the end of the story is never asked");
     }
     for (const ProcessPlan& process : plan_.processes) {
-        const bool is_declared = std::find(names_.begin(), names_.end(), process.election) != names_.end();
+        const bool is_declared = std::ranges::contains(names_, process.election);
         if (is_declared && election_.candidate == Candidacy::node) {
             last.refuse("processes stand in \"" + process.election.str() + "\", where nodes do: write \"sessions\"");
         }
@@ -338,8 +337,8 @@ void StoryReader::check(const StoryLine& last) const {
 
 Plan StoryReader::made(const StoryLine& last) && {
     check(last);
-    std::sort(names_.begin(), names_.end());
-    names_.erase(std::unique(names_.begin(), names_.end()), names_.end());
+    std::ranges::sort(names_);
+    names_.erase(std::ranges::unique(names_).begin(), names_.end());
     for (NodePlan& node : plan_.nodes) {
         if (node.setup.members.empty()) node.setup.members = members_;
         node.setup.first_boot = first_boot_;

@@ -13,7 +13,7 @@ std::vector<std::shared_ptr<const Story>> read_all() {
     for (const auto& entry : std::filesystem::directory_iterator{BELLWETHER_STORIES}) {
         if (entry.path().extension() == ".plan") stories.push_back(read_story(entry.path().string()));
     }
-    std::sort(stories.begin(), stories.end(), [](const auto& a, const auto& b) { return a->file < b->file; });
+    std::ranges::sort(stories, [](const auto& a, const auto& b) { return a->file < b->file; });
     return stories;
 }
 
@@ -32,8 +32,7 @@ std::string_view name_of(const Story& story) {
 
 std::shared_ptr<const Story> story_named(std::string_view name) {
     const auto& stories = all_stories();
-    const auto place =
-        std::find_if(stories.begin(), stories.end(), [&](const auto& story) { return name_of(*story) == name; });
+    const auto place = std::ranges::find_if(stories, [&](const auto& story) { return name_of(*story) == name; });
     return place == stories.end() ? nullptr : *place;
 }
 

@@ -32,8 +32,7 @@ StoryLine::StoryLine(std::string place, std::string_view text) : place_{std::mov
 void StoryLine::refuse(const std::string& what) const { throw BadStory{place_ + ": " + what}; }
 
 bool StoryLine::has_number() const {
-    return !is_over() &&
-           std::all_of(next().begin(), next().end(), [](unsigned char c) { return std::isdigit(c) != 0; });
+    return !is_over() && std::ranges::all_of(next(), [](unsigned char c) { return std::isdigit(c) != 0; });
 }
 
 bool StoryLine::takes(std::string_view word) {
@@ -59,8 +58,7 @@ Duration StoryLine::span(std::string_view what) {
     const char* end = text.data() + text.size();
     const auto [stopped, error] = std::from_chars(text.data(), end, value);
     const std::string_view name{stopped, static_cast<std::size_t>(end - stopped)};
-    const auto* const unit =
-        std::find_if(units.begin(), units.end(), [&](const Unit& one) { return one.name == name; });
+    const auto* const unit = std::ranges::find_if(units, [&](const Unit& one) { return one.name == name; });
     if (error != std::errc{} || unit == units.end() || !(std::abs(value * unit->ns) <= longest_ns)) {
         refuse(std::string{what} + " must be a time like 250us, 1.5ms, 2s or 1h, up to 1000h, not " + in_quotes(text));
     }

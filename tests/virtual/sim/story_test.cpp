@@ -25,7 +25,7 @@ std::vector<std::string> story_names() {
     for (const auto& entry : std::filesystem::directory_iterator{tests::source_dir() / "tests/virtual/sim/stories"}) {
         if (entry.path().extension() == ".plan") names.push_back(entry.path().stem().string());
     }
-    std::sort(names.begin(), names.end());
+    std::ranges::sort(names);
     return names;
 }
 

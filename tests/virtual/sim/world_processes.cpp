@@ -228,7 +228,7 @@ void World::restore(Daemon& daemon) {
     SimulatedDisk& disk = daemon.disk;
     if (disk.backups.empty()) return;
     const Term ceiling = ceiling_of(disk.content);
-    const bool is_known = std::all_of(daemons_.begin(), daemons_.end(), [&](Daemon& other) {
+    const bool is_known = std::ranges::all_of(daemons_, [&](Daemon& other) {
         return other.id() == daemon.id() || !other.setup.own().voter ||
                (other.machine && other.ceilings[daemon.id()] >= ceiling && !other.disk.content.new_state);
     });

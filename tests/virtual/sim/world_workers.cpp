@@ -50,7 +50,7 @@ void World::name_voters(Daemon& worker, const std::vector<NodeId>& voters) {
 // those that it knows.
 void World::take_roster(Daemon& worker, const Daemon& voter) {
     std::vector<NodeId> named = voter.setup.voters();
-    named.insert(named.end(), voter.voters.begin(), voter.voters.end());
+    named.append_range(voter.voters);
     std::erase_if(named, [&](NodeId id) { return voter.setup.find(id) == nullptr; });
     const auto is_dialled = [&](NodeId id) { return worker.setup.find(id) != nullptr; };
     const bool is_known = worker.roster_from != nobody && std::ranges::all_of(named, is_dialled);

@@ -7,6 +7,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -144,7 +145,7 @@ void measure_all(const Plan& plan, std::vector<std::string> names, std::vector<F
         for (const std::string& name : names) {
             say_what_is_measured(name);
             auto more = measure(name, mesh, plan);
-            std::move(more.begin(), more.end(), std::back_inserter(figures));
+            figures.append_range(more | std::views::as_rvalue);
         }
     }
     if (!wants_lease) return;

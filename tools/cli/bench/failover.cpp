@@ -97,7 +97,7 @@ private:
     // In a thread of its own, as the answer comes only after the change.
     void transfer_from(const std::string& leader) {
         const auto& nodes = mesh_.candidates();
-        const auto place = std::find(nodes.begin(), nodes.end(), leader);
+        const auto place = std::ranges::find(nodes, leader);
         const std::string& next = place + 1 < nodes.end() ? *(place + 1) : nodes.front();
         answer_ = std::async(std::launch::async, [run_dir = mesh_.run_dir(leader), next] {
             (void)client::ask(run_dir, {.id = 1, .type = "transfer", .election = {}, .target = next, .hold = 1ms},

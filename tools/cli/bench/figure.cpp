@@ -14,7 +14,7 @@ namespace bellwether::bench {
 double in_ms(protocol::Duration span) { return std::chrono::duration<double, std::milli>{span}.count(); }
 
 double median_of(std::vector<double> values) {
-    std::sort(values.begin(), values.end());
+    std::ranges::sort(values);
     const std::size_t middle = values.size() / 2;
     return values.size() % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2;
 }
@@ -47,8 +47,7 @@ std::string table_of(const std::vector<Figure>& figures, const cli::Screen& scre
     for (const Figure& figure : figures) {
         const auto& values = figure.values;
         const std::string median = values.empty() ? "-" : amount_of(median_of(values), figure.unit);
-        const std::string worst =
-            values.size() < 2 ? "" : amount_of(*std::max_element(values.begin(), values.end()), figure.unit);
+        const std::string worst = values.size() < 2 ? "" : amount_of(*std::ranges::max_element(values), figure.unit);
         rows.push_back({figure.text, std::to_string(values.size()), median, worst});
         if (!figure.left_out.empty()) remarks += about_left_out(figure);
     }

@@ -161,8 +161,7 @@ Figure measure_lease(const Plan& plan) {
 
 std::optional<Duration> smallest_quiet(const std::vector<Duration>& ladder,
                                        const std::function<bool(Duration)>& is_quiet) {
-    const auto found =
-        std::partition_point(ladder.begin(), ladder.end(), [&](Duration lease) { return !is_quiet(lease); });
+    const auto found = std::ranges::partition_point(ladder, [&](Duration lease) { return !is_quiet(lease); });
     return found == ladder.end() ? std::nullopt : std::optional{*found};
 }
 

@@ -1,6 +1,7 @@
 #include "tools/cli/history/history_events.hpp"
 
 #include <cstdint>
+#include <ranges>
 #include <span>
 
 #include "protocol/history/history_codec.hpp"
@@ -23,9 +24,7 @@ std::string set_of_change(const Json& change) { return set_of(change_in(change))
 bool has_bound_as_gap(const Json& change) { return is_gap_a_bound(change_in(change).cause); }
 
 std::vector<Json> as_events(const std::vector<Json>& changes) {
-    std::vector<protocol::Change> read;
-    read.reserve(changes.size());
-    for (const Json& change : changes) read.push_back(change_in(change));
+    const auto read = changes | std::views::transform(change_in) | std::ranges::to<std::vector>();
     std::vector<Json> events;
     for (const protocol::ShardEvent& event : with_repetitions_folded(events_of(read))) {
         Json& shown = events.emplace_back(changes[event.longest]);

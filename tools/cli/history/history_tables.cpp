@@ -19,7 +19,7 @@ namespace bellwether::cli {
 namespace {
 
 std::string in_words(std::string word) {
-    std::replace(word.begin(), word.end(), '_', ' ');
+    std::ranges::replace(word, '_', ' ');
     return word;
 }
 
@@ -126,13 +126,13 @@ std::string local_time(std::uint64_t unix_ms) {
 }
 
 std::string history_table(const std::vector<Json>& changes, const Screen& screen) {
-    const bool are_several = std::any_of(changes.begin(), changes.end(), [&](const Json& change) {
+    const bool are_several = std::ranges::any_of(changes, [&](const Json& change) {
         return text_of(change, "election") != text_of(changes.front(), "election") || number_of(change, "shards") != 0;
     });
     std::vector<Row> rows{heading({"TIME", "TERM", "LEADER", "BEFORE", "GAP", "CAUSE"})};
     rows.front().front().is_whole = true;
-    const bool has_processes = std::any_of(changes.begin(), changes.end(),
-                                           [](const Json& change) { return !span(change, "process_gap_us").empty(); });
+    const bool has_processes =
+        std::ranges::any_of(changes, [](const Json& change) { return !span(change, "process_gap_us").empty(); });
     if (has_processes) rows.front().insert(rows.front().end() - 1, heading({"UNHEARD"}).front());
     if (are_several) rows.front().insert(rows.front().begin() + 1, heading({"ELECTION"}).front());
     for (const Json& change : changes) {

@@ -39,8 +39,8 @@ struct WhyOptions : ElectionOptions {
 };
 
 const Json* change_to(const std::vector<Json>& changes, std::uint64_t term) {
-    const auto found = std::find_if(changes.begin(), changes.end(),
-                                    [&](const Json& change) { return number_of(change, "term") == term; });
+    const auto found =
+        std::ranges::find_if(changes, [&](const Json& change) { return number_of(change, "term") == term; });
     return found == changes.end() ? nullptr : &*found;
 }
 
@@ -113,9 +113,9 @@ void explain_set(const std::vector<Json>& changes, const WhyOptions& options) {
     }
     if (options.json) return (void)print_line(json_line(changes.back()));
     const std::vector<Json> events = as_events(changes);
-    const auto fault = std::find_if(events.rbegin(), events.rend(), is_fault);
+    const auto fault = std::ranges::find_last_if(events, is_fault);
     (void)print_shown(explanation(events.back(), Screen::of_output()));
-    if (fault != events.rend() && fault != events.rbegin()) show_earlier_fault(*fault);
+    if (fault.size() > 1) show_earlier_fault(fault.front());
 }
 
 // Of a scheduled job: the run of that term, or the last one. Returns whether there is one.

@@ -44,9 +44,7 @@ std::optional<std::string> public_key_here(const path& secret) {
     return is_there(secret) ? std::optional{public_key_in(secret)} : std::nullopt;
 }
 
-bool lists(const NodeConfig& node, const std::string& key) {
-    return std::find(node.public_keys.begin(), node.public_keys.end(), key) != node.public_keys.end();
-}
+bool lists(const NodeConfig& node, const std::string& key) { return std::ranges::contains(node.public_keys, key); }
 
 NodeReport report_of_listed(const KeyedMesh& mesh, const NodeConfig& node) {
     const path secret = secret_of(mesh, node);

@@ -63,7 +63,7 @@ const nlohmann::json* find(const nlohmann::json& table, const std::string& path)
 
 void check_format(std::string_view format) {
     (void)replaced(format, [](std::string_view name) -> std::string {
-        const bool known = std::find(fields.begin(), fields.end(), name) != fields.end();
+        const bool known = std::ranges::contains(fields, name);
         if (known || (name.starts_with(metadata_prefix) && name != metadata_prefix)) return {};
         throw Failure{exit_bad_call, "--format: there is no field {" + std::string{name} + "}; the known fields are " +
                                          known_fields()};

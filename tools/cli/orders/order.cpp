@@ -1,6 +1,7 @@
 #include "tools/cli/orders/order.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 #include <vector>
 
@@ -176,7 +177,7 @@ protocol::Frame with_nearest_worker(protocol::Frame frame, const OrderOptions& o
         names.push_back(name.substr(0, name.find('~')));
     }
     const std::string word = options.target.substr(0, options.target.find('~'));
-    const auto meant = node::nearest(word, std::vector<std::string_view>{names.begin(), names.end()});
+    const auto meant = node::nearest(word, std::vector<std::string_view>{std::from_range, names});
     if (!meant) return frame;
     refusal->text += "; did you mean " + node::quote(*meant) + "?";
     return protocol::encode_reply(*refusal);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <set>
 #include <string>
 #include <vector>
@@ -42,7 +43,7 @@ std::string what_still_runs(const protocol::Status& status, const protocol::Elec
             return "the command on " + status.name_of(election.leader) + " that holds the lock \"" + name.str() + '"';
         hosts.insert(status.name_of(election.leader));
     }
-    return name.str() + (hosts.empty() ? "" : " on " + protocol::joined({hosts.begin(), hosts.end()})) + " to stop";
+    return name.str() + (hosts.empty() ? "" : " on " + protocol::joined({std::from_range, hosts})) + " to stop";
 }
 
 // Not each refusal says which of several names it is about.

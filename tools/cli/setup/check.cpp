@@ -130,8 +130,7 @@ std::string summary(const node::Config& config, const Secrets& secrets) {
         return config.cluster + ": the file of its workers, with " + protocol::amount(voters.size(), "voter") +
                summary_of_security(config, secrets);
     }
-    const auto witnesses =
-        std::count_if(voters.begin(), voters.end(), [](const auto* v) { return v->priority.value == 0; });
+    const auto witnesses = std::ranges::count_if(voters, [](const auto* v) { return v->priority.value == 0; });
     std::string text = config.cluster + ": " + protocol::amount(voters.size(), "voter");
     if (witnesses > 0) {
         text += " (" + std::to_string(witnesses) + " of them may not lead)";
@@ -348,8 +347,8 @@ int run_check(const CheckOptions& options) {
     node::ConfigErrors here = node::errors_on_this_host(config);
     if (auto obstacle = group_obstacle_here(config, options)) here.push_back(std::move(*obstacle));
     if (!here.empty() && is_user_of_node(config, options)) return refuse(options, here);
-    config.warnings.insert(config.warnings.end(), here.begin(), here.end());
-    config.warnings.insert(config.warnings.end(), config.advice.begin(), config.advice.end());
+    config.warnings.append_range(here);
+    config.warnings.append_range(config.advice);
     warn_of_open_directory(config);
     if (!options.node.empty() && !may_run(config, options.node)) {
         return refuse(options, node::ConfigErrors{{0, 0, has_no_node(config, options.node)}});

@@ -125,8 +125,8 @@ void set_keys(Editor& editor, const Value& old, const std::vector<std::string>& 
     const std::vector<std::string> had = texts_of(old);
     const bool has_lines = editor.between(begin, end).contains('\n');
     const auto* array = std::get_if<Array>(&old.data);
-    const bool one_more = keys.size() == had.size() + 1 && std::equal(had.begin(), had.end(), keys.begin());
-    const bool last_ones = keys.size() < had.size() && std::equal(keys.rbegin(), keys.rend(), had.rbegin());
+    const bool one_more = keys.size() == had.size() + 1 && std::ranges::starts_with(keys, had);
+    const bool last_ones = keys.size() < had.size() && std::ranges::ends_with(had, keys);
     if (array != nullptr && has_lines && one_more) {
         append_item(editor, array->back(), node::quote(keys.back()));
     } else if (array != nullptr && has_lines && last_ones) {
@@ -232,7 +232,7 @@ std::string with_node(std::string_view text, const std::vector<std::string>& lin
         append_item(editor, last, "{ " + keys + " }");
     } else {
         std::vector<std::string> table{"", "[[" + name_of_list(file) + "]]"};
-        table.insert(table.end(), lines.begin(), lines.end());
+        table.append_range(lines);
         editor.append_lines(std::move(table));
     }
     return editor.result();

@@ -39,7 +39,7 @@ std::string endpoint(const std::string& address, std::uint32_t port) {
 
 std::string node_name(const std::string& address) {
     std::string name = node::is_address(address) ? address : address.substr(0, address.find('.'));
-    std::replace_if(name.begin(), name.end(), [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; }, '-');
+    std::ranges::replace_if(name, [](unsigned char c) { return std::isalnum(c) == 0 && c != '_'; }, '-');
     return name;
 }
 

@@ -14,8 +14,8 @@ namespace {
 
 node::NodeConfig node_of(const node::Config& read, std::string name, protocol::NodeId id) {
     node::NodeConfig node{.name = std::move(name), .id = id};
-    const auto same = std::find_if(read.nodes.begin(), read.nodes.end(),
-                                   [&](const node::NodeConfig& each) { return each.id == node.id; });
+    const auto same =
+        std::ranges::find_if(read.nodes, [&](const node::NodeConfig& each) { return each.id == node.id; });
     if (same == read.nodes.end()) return node;
     node.heartbeat = same->heartbeat;
     node.vote = same->vote;

@@ -23,7 +23,7 @@ std::expected<std::chrono::microseconds, std::error_code> time_of_write(const st
         if (::write(file.get(), page.data(), page.size()) < 0 || ::fdatasync(file.get()) != 0) return failure();
         time = Clock::now() - begin;
     }
-    std::sort(times.begin(), times.end());
+    std::ranges::sort(times);
     return std::chrono::duration_cast<std::chrono::microseconds>(times[times.size() / 2]);
 }
 

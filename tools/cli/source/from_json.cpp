@@ -25,7 +25,7 @@ public:
     bool string(std::string& text) override {
         add(Tag::str32, text.size(), length_bytes);
         const auto bytes = std::as_bytes(std::span{text});
-        frame_.insert(frame_.end(), bytes.begin(), bytes.end());
+        frame_.append_range(bytes);
         return true;
     }
     bool key(std::string& text) override { return string(text); }

@@ -104,7 +104,7 @@ std::string mesh_table(const std::vector<Account>& accounts, const Screen& scree
     const Lines lines = lines_of(accounts);
     std::vector<const Lines::value_type*> order;
     for (const auto& line : lines) order.push_back(&line);
-    std::sort(order.begin(), order.end(), [](const auto* a, const auto* b) { return a->second.id < b->second.id; });
+    std::ranges::sort(order, [](const auto* a, const auto* b) { return a->second.id < b->second.id; });
     const std::size_t before = order.size();
     if (!all && before > most_rows) std::erase_if(order, [](const auto* line) { return line->second.is_usual; });
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <vector>
@@ -59,11 +60,11 @@ std::vector<Listener> listeners_of(const Status& status) {
     Listener self{.id = status.self, .name = status.name, .hears = {}, .known = true};
     std::vector<Listener> all;
     for (const PeerStatus& peer : status.peers) {
-        all.push_back({peer.id, peer.name, {peer.hears.begin(), peer.hears.end()}, status.hears(peer)});
+        all.push_back({peer.id, peer.name, {std::from_range, peer.hears}, status.hears(peer)});
         if (all.back().known) self.hears.insert(peer.id);
     }
     all.push_back(std::move(self));
-    std::sort(all.begin(), all.end(), [](const Listener& a, const Listener& b) { return a.id < b.id; });
+    std::ranges::sort(all, [](const Listener& a, const Listener& b) { return a.id < b.id; });
     return all;
 }
 
@@ -85,8 +86,7 @@ std::string election_table(const Status& status, const MeshForecast* forecast, c
         const bool has_own_table = is_shown_by_set(status, each) || (status.is_idle(each) && status.is_scheduled(each));
         if (all || !has_own_table || stands_out(each)) elections.push_back(&each);
     }
-    const auto others =
-        std::count_if(elections.begin(), elections.end(), [](const auto* each) { return each->set.empty(); });
+    const auto others = std::ranges::count_if(elections, [](const auto* each) { return each->set.empty(); });
     const bool is_short = !all && std::cmp_greater(others, most_elections);
     // Shard 2 comes before shard 10.
     const auto place = [&](const ElectionStatus* each) {
@@ -94,8 +94,7 @@ std::string election_table(const Status& status, const MeshForecast* forecast, c
                                  : std::pair{std::string_view{each->set}, each->shard + 1};
     };
     if (!status.shard_sets.empty()) {
-        std::stable_sort(elections.begin(), elections.end(),
-                         [&](const auto* a, const auto* b) { return place(a) < place(b); });
+        std::ranges::stable_sort(elections, [&](const auto* a, const auto* b) { return place(a) < place(b); });
     }
     std::vector<Row> rows{heading({"ELECTION", "LEADER", "IF LEADER FAILS", "TOKEN", "REASON"})};
     std::size_t hidden = 0;

@@ -73,7 +73,7 @@ std::string wrapped(std::string_view sentence, std::size_t width, std::size_t in
 }
 
 std::size_t width_of(std::string_view text) {
-    return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), begins_character));
+    return static_cast<std::size_t>(std::ranges::count_if(text, begins_character));
 }
 
 std::string shortened(std::string_view text, std::size_t width) {

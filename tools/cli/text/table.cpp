@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <numeric>
+#include <functional>
 
 #include "node/config/config_error.hpp"
 
@@ -26,7 +26,7 @@ std::vector<std::size_t> widths_of(const std::vector<Row>& rows) {
 }
 
 void fit(std::vector<std::size_t>& widths, const Row& heads, std::size_t limit) {
-    std::size_t total = std::accumulate(widths.begin(), widths.end(), gap * (widths.size() - 1));
+    std::size_t total = std::ranges::fold_left(widths, gap * (widths.size() - 1), std::plus{});
     const auto flexible = [&](std::size_t column) {
         return column < heads.size() && heads[column].is_whole ? 0 : widths[column];
     };

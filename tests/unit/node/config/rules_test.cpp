@@ -80,7 +80,7 @@ mesh.toml:22:20: timing.campaign_timeout: "soon" is not a duration such as "50ms
 TEST(ConfigErrors, OfTheSyntaxAreToldAlone) {
     const std::string errors = errors_in("colour = 1\ncluster = \"demo\nlease = 3\n");
     EXPECT_EQ(errors.find("mesh.toml:2:16: not TOML: "), 0U) << errors;
-    EXPECT_EQ(std::count(errors.begin(), errors.end(), '\n'), 1);
+    EXPECT_EQ(std::ranges::count(errors, '\n'), 1);
 }
 
 TEST(ConfigErrors, OfAnEmptyFileSayWhatAMeshNeeds) {

@@ -173,7 +173,7 @@ TEST(ASecretKey, IsWipedWhenItGoes) {
         new (memory.data()) SecretKey{std::span<const char, key_characters>{keys.secret.data(), key_characters}};
     ASSERT_EQ(std::memcmp(memory.data(), keys.secret.data(), key_characters), 0);
     std::destroy_at(key);
-    EXPECT_EQ(std::count(memory.begin(), memory.end(), 0), static_cast<std::ptrdiff_t>(memory.size()));
+    EXPECT_EQ(std::ranges::count(memory, 0), static_cast<std::ptrdiff_t>(memory.size()));
 }
 
 }  // namespace

@@ -28,7 +28,7 @@ INSTANTIATE_TEST_SUITE_P(Configs, Shipped,
                          ::testing::Values("reference", "five-nodes", "three-nodes", "witness", "fast"),
                          [](const auto& test) {
                              std::string name{test.param};
-                             std::replace(name.begin(), name.end(), '-', '_');
+                             std::ranges::replace(name, '-', '_');
                              return name;
                          });
 

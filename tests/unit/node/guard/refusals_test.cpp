@@ -58,7 +58,7 @@ protected:
     }
     [[nodiscard]] std::ptrdiff_t lines() const {
         const std::string text = log.text();
-        return std::count(text.begin(), text.end(), '\n');
+        return std::ranges::count(text, '\n');
     }
 
     const CapturedLog log;

@@ -69,7 +69,7 @@ TEST_F(AnAccountFile, IsReadByOthersPageByPage) {
         const AccountFile::Page page = file.page(own_node, after);
         EXPECT_LE(protocol::encode(page.accounts).size(), protocol::max_history);
         ASSERT_GT(page.upto, after);
-        read.insert(read.end(), page.accounts.begin(), page.accounts.end());
+        read.append_range(page.accounts);
         after = page.upto;
         has_more = page.has_more;
     }

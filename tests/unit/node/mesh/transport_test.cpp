@@ -82,7 +82,7 @@ TEST_F(TransportInRealTime, HeartbeatsArriveInOrderAndTheNewestIsNotLost) {
         }
         return !heard.empty() && heard.back() == 5;
     }));
-    EXPECT_TRUE(std::is_sorted(heard.begin(), heard.end()));
+    EXPECT_TRUE(std::ranges::is_sorted(heard));
 }
 
 // 15.3

@@ -80,8 +80,7 @@ TEST_F(VoteListenerInRealTime, TakesARequestAndAnswersAlongItsRoute) {
     EXPECT_TRUE(listener.send(received.front().route, answer));
     zmq::message_t frame;
     ASSERT_TRUE(eventually([&] { return socket.recv(frame, zmq::recv_flags::dontwait).has_value(); }));
-    EXPECT_TRUE(
-        std::equal(answer.begin(), answer.end(), frame.data<std::byte>(), frame.data<std::byte>() + frame.size()));
+    EXPECT_TRUE(std::ranges::equal(answer, std::span{frame.data<std::byte>(), frame.size()}));
 }
 
 TEST_F(VoteListenerInRealTime, SaysThatNobodyIsAtARoute) {

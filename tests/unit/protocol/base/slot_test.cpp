@@ -46,7 +46,7 @@ std::size_t runs_around_a_change(Seconds period, Seconds before, Seconds after) 
     for (TimeOfDay time = new_year - before; time < new_year + 96h - after; time += 1min) {
         const Slot slot = Slot::at(time, period, time < new_year + 25h ? before : after);
         EXPECT_TRUE(slot.is_near(time));
-        if (std::none_of(runs.begin(), runs.end(), [&](const Slot& run) { return run.collides_with(slot); })) {
+        if (std::ranges::none_of(runs, [&](const Slot& run) { return run.collides_with(slot); })) {
             runs.push_back(slot);
         }
     }

@@ -14,7 +14,7 @@ void change_voters(Cluster& cluster, const std::vector<Id>& voters, const std::v
     for (const Id node : read_by) {
         cluster.change(node, [&](Setup& setup) {
             for (Member& member : setup.members) {
-                member.voter = std::find(voters.begin(), voters.end(), member.id.value) != voters.end();
+                member.voter = std::ranges::contains(voters, member.id.value);
             }
         });
     }

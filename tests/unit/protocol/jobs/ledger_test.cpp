@@ -74,7 +74,7 @@ TEST(JobLedger, GivesEachChangeOfTheFollowedJobsOnceAndInOrder) {
     for (Ledger::Page page{.has_more = true}; page.has_more;) {
         page = ledger.news_of({{job(0), page.upto}, {job(1), std::max<std::uint64_t>(page.upto, 1000)}});
         EXPECT_LE(page.records.size(), records_per_page);
-        read.insert(read.end(), page.records.begin(), page.records.end());
+        read.append_range(page.records);
     }
     EXPECT_EQ(read, expected);
 }

@@ -83,8 +83,8 @@ TEST(Announcements, ADeadlineOfWhoDoesNotLeadIsNeitherSentNorBelieved) {
 
     Frame forged = encode_announcement(of_a_leader(), true);
     constexpr std::string_view key = "is_leader";
-    const auto place = std::search(forged.begin(), forged.end(), key.begin(), key.end(),
-                                   [](std::byte a, char b) { return a == static_cast<std::byte>(b); });
+    const auto place =
+        std::ranges::search(forged, key, [](std::byte a, char b) { return a == static_cast<std::byte>(b); }).begin();
     ASSERT_NE(place, forged.end());
     *(place + key.size()) = std::byte{0xc2};  // false
     EXPECT_EQ(decode_announcement(forged)->valid_until, std::nullopt);

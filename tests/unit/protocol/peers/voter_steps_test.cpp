@@ -31,7 +31,7 @@ TEST(VoterSteps, MoveAWholeMeshThroughListsThatAreAtMostOneVoterLonger) {
     const auto lists = way({{1}, {2}, {3}}, {{4}, {5}, {6}});
     ASSERT_EQ(lists.size(), 6U);
     EXPECT_EQ(lists.back(), (VoterIds{{4}, {5}, {6}}));
-    EXPECT_TRUE(std::all_of(lists.begin(), lists.end(), [](const VoterIds& list) { return list.size() <= 4; }));
+    EXPECT_TRUE(std::ranges::all_of(lists, [](const VoterIds& list) { return list.size() <= 4; }));
 }
 
 TEST(VoterSteps, RemoveNoVoterBeforeTheOneThatReplacesItMayJoin) {

@@ -59,7 +59,7 @@ protected:
         if (std::filesystem::exists(keys)) {
             for (const auto& entry : std::filesystem::directory_iterator{keys}) files.push_back(entry.path());
         }
-        std::sort(files.begin(), files.end());
+        std::ranges::sort(files);
         for (const auto& each : files) all += each.string() + "\n" + content_of(each);
         return all;
     }
