@@ -52,7 +52,7 @@ Loop::Loop(protocol::Setup setup, const Parts& parts)
     : parts_(parts),
       setup_(std::move(setup)),
       decisions_(setup_.self),
-      stop_watch_(parts.supervisor),
+      stop_reporter_(parts.supervisor),
       now_(clock_now()) {
     decisions_.name_nodes(setup_);
     if (parts_.supervisor.watchdog()) next_watchdog_ = now_;
@@ -196,11 +196,11 @@ void Loop::take_local() {
 void Loop::keep_deadlines() {
     if (parts_.core.next_deadline() <= now_) step(protocol::Deadline{});
     parts_.station.settle(*this);
-    stop_watch_.follow(now_, parts_.core.stop(), [this] { return time_for_handover(); });
+    stop_reporter_.follow(now_, parts_.core.stop(), [this] { return time_for_handover(); });
     const bool is_forced = parts_.core.stop().ends_grace();
     if (leaves_at_ <= now_) {
         end_ = restarts_ ? End::outlived : is_forced ? End::forced : End::left;
-    } else if (stop_watch_.is_overdue(now_)) {
+    } else if (stop_reporter_.is_overdue(now_)) {
         spdlog::error(
             "the hand-over has not finished in time: exiting without it; the other nodes must wait for the lease to "
             "expire");
@@ -208,18 +208,18 @@ void Loop::keep_deadlines() {
     }
     if (ready_at_ <= now_) {
         ready_at_ = protocol::never;
-        if (!is_leaving()) parts_.supervisor.tell("READY=1\nSTATUS=");
+        if (!is_told_to_stop()) parts_.supervisor.tell("READY=1\nSTATUS=");
     }
     if (next_watchdog_ <= now_) {
         parts_.supervisor.tell("WATCHDOG=1");
         next_watchdog_ = now_ + *parts_.supervisor.watchdog() / 2;
     }
-    if (next_tidy_ <= now_ && !is_leaving()) {
+    if (next_tidy_ <= now_ && !is_told_to_stop()) {
         next_tidy_ = now_ + tidy_every;
         (void)heap_.tidy();
         parts_.local_api.stay_reachable();
     }
-    due_ = std::min({parts_.core.next_deadline(), leaves_at_, stop_watch_.deadline(), ready_at_, next_watchdog_});
+    due_ = std::min({parts_.core.next_deadline(), leaves_at_, stop_reporter_.deadline(), ready_at_, next_watchdog_});
 }
 
 // As a rule after the messages and announcements of the turn, so that they do not wait. A peer that has come or gone is
@@ -230,14 +230,14 @@ void Loop::write_log() {
         protocol::Status brief = parts_.core.brief_status(now_, {});
         parts_.station.add_connections_to(brief);
         mesh_log_.see(brief);
-        if (is_leaving()) stop_watch_.tell_of_wait(brief.report);
+        if (is_told_to_stop()) stop_reporter_.tell_of_wait(brief.report);
     }
     decisions_.write([this](const protocol::RoleChange& change) { return parts_.station.will_log(change); });
 }
 
 void Loop::ask_to_stop(protocol::StopKind kind) {
     const std::string& name = setup_.own().name;
-    if (kind == protocol::StopKind::restart && !is_leaving()) {
+    if (kind == protocol::StopKind::restart && !is_told_to_stop()) {
         spdlog::info("{} was told to stop once its jobs and locks have ended", name);
     } else if (kind != protocol::StopKind::restart && !failure_ && !parts_.core.stop().has_begun()) {
         spdlog::info("{} was told to stop: it hands over whatever it leads, and then exits", name);

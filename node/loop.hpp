@@ -21,7 +21,7 @@
 #include "node/os/service_manager.hpp"
 #include "node/service.hpp"
 #include "node/station.hpp"
-#include "node/stop_watch.hpp"
+#include "node/stop_reporter.hpp"
 #include "protocol/core/core.hpp"
 
 namespace bellwether::node {
@@ -71,7 +71,7 @@ private:
     [[nodiscard]] protocol::jobs::Moment moment() const override { return {now_, time_of_day_}; }
     void ask_to_stop(protocol::StopKind kind);
     [[nodiscard]] protocol::Duration time_for_handover() const;
-    [[nodiscard]] bool is_leaving() const { return parts_.core.stop().is_asked(); }
+    [[nodiscard]] bool is_told_to_stop() const { return parts_.core.stop().is_asked(); }
 
     void perform(const protocol::Decision& decision);
     void perform(const protocol::RoleChange& change);
@@ -97,7 +97,7 @@ private:
     protocol::Setup setup_;  // As the core was told last.
     Alarm alarm_;
     DecisionLog decisions_;
-    StopWatch stop_watch_;
+    StopReporter stop_reporter_;
     MeshLog mesh_log_;
     LoopTimes times_;
     std::uint64_t long_pauses_ = 0;  // Of more than a third of the lease.

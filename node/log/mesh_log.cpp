@@ -25,7 +25,7 @@ constexpr protocol::Duration least_between_reminders = 1min;
 constexpr protocol::Duration most_between_reminders = 1h;
 
 bool has_connection(const protocol::Status& status, const PeerStatus& peer) {
-    if (!peer.heard_ago || peer.is_silent || peer.leaving || peer.other_mesh) return false;
+    if (!peer.heard_ago || peer.is_silent || peer.is_stopping() || peer.other_mesh) return false;
     // A node follows a leader as soon as it hears that one, which is a moment before their link is up.
     if (*peer.heard_ago < 2 * status.heartbeat) return true;
     return status.voter || status.is_worker ? peer.link_up : status.hears(peer);  // No node hears an observer.
@@ -97,7 +97,7 @@ void log_lost_peer(const protocol::Status& status, const PeerStatus& peer) {
 }  // namespace
 
 void MeshLog::see(const protocol::Status& status) {
-    if (status.leaving) return;  // Its peers stop answering it, and that is no fault.
+    if (status.is_told_to_stop()) return;  // Its peers stop answering it, and that is no fault.
     for (const PeerStatus& peer : status.peers) see_peer(status, peer);
     std::erase_if(peers_,
                   [&](const auto& each) { return !std::ranges::contains(status.peers, each.first, &PeerStatus::id); });
@@ -117,9 +117,9 @@ void MeshLog::see_peer(const protocol::Status& status, const PeerStatus& peer) {
                      known.incarnation == protocol::Incarnation{} ? "" : again);
         known = {.since = status.now, .incarnation = peer.incarnation, .is_connected = true};
     } else if (known.is_connected) {
-        peer.leaving ? spdlog::info("{} was told to stop, and is shutting down", peer.name)
-                     : log_lost_peer(status, peer);
-        known = {.since = status.now, .incarnation = known.incarnation, .is_explained = peer.leaving};
+        peer.is_stopping() ? spdlog::info("{} was told to stop, and is shutting down", peer.name)
+                           : log_lost_peer(status, peer);
+        known = {.since = status.now, .incarnation = known.incarnation, .is_explained = peer.is_stopping()};
     } else if (!known.is_explained && status.now >= known.since + worth_a_line_after) {
         // A connection logs a failed handshake itself, and the dialer of a worker logs all that fails.
         if (status.is_worker || !peer.is_unreachable) return;

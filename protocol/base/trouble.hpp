@@ -1,7 +1,8 @@
 #pragma once
 
-// What a daemon finds wrong with its own host. It tells the other nodes, so that the status of each shows it. No rule
-// of an election goes by it.
+// What only a daemon knows of its own host and its work. It tells the other nodes, so that the status of each shows it.
+// No safety rule goes by it. But a stop that waits makes a host a worse successor, and a disk that is full or fails
+// holds up a change of the voters.
 
 #include <algorithm>
 #include <array>
@@ -30,6 +31,9 @@ enum class TroubleState : std::uint8_t {
     return words.at(place < words.size() ? place : 0);
 }
 
+// The code of the trouble that names the jobs and locks for which a stop or a restart waits.
+[[nodiscard]] constexpr const char* code_of_waiting_stop() { return "stop_waits"; }
+
 struct Trouble {
     std::string code{};  // Of a finding. A node also shows one that it does not know.
     std::string text{};  // Follows a colon.
@@ -50,6 +54,7 @@ struct SelfReport {
     [[nodiscard]] bool has(std::string_view code) const {
         return std::ranges::any_of(troubles, [&](const Trouble& trouble) { return trouble.code == code; });
     }
+    [[nodiscard]] bool has_waiting_stop() const { return has(code_of_waiting_stop()); }
     friend bool operator==(const SelfReport&, const SelfReport&) = default;
 };
 

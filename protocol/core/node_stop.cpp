@@ -102,7 +102,8 @@ std::vector<Trouble> Node::waits_of_stop() const {
     }
     std::vector<Trouble> waits;
     for (const auto& [fate, texts] : jobs | std::views::take(most_fates_told)) {
-        waits.push_back({"stop_waits", joined(texts), fate.second, static_cast<std::uint32_t>(fate.first.count())});
+        waits.push_back(
+            {code_of_waiting_stop(), joined(texts), fate.second, static_cast<std::uint32_t>(fate.first.count())});
     }
     return waits;
 }

@@ -59,7 +59,7 @@ Findings worst_first(Findings found) {
 
 // A daemon lets go of its services, and may then still wait for a lock. No remedy but its own brings them back.
 void blame_waiting_stop(Findings& found, const Status& status) {
-    const auto stop = std::ranges::find(found, "stop_waits", &Finding::code);
+    const auto stop = std::ranges::find(found, code_of_waiting_stop(), &Finding::code);
     if (stop == found.end()) return;
     const auto was_let_go = [&](const ElectionName& name) {
         const ElectionStatus* election = status.find(name);
@@ -73,7 +73,7 @@ void blame_waiting_stop(Findings& found, const Status& status) {
         stopped.append_range(each.elections);
     }
     for (Finding& each : found) {
-        if (each.code == "stop_waits") each.stops = stopped;
+        if (each.code == code_of_waiting_stop()) each.stops = stopped;
     }
 }
 

@@ -36,7 +36,7 @@ PeerStatus as_peer(const Status& status) {
             .voter = status.voter,
             .priority = status.priority,
             .votes = status.votes,
-            .leaving = status.leaving,
+            .leaving = status.is_told_to_stop(),
             .draining = status.draining,
             .unfit = status.condition.health != Health::passes,
             .version = status.version};
@@ -52,8 +52,8 @@ Remark state_of(const PeerStatus& node, const Status& status, const std::vector<
     if (node.is_too_old()) return {"too old", Tone::bad};
     if (std::ranges::contains(status.waking_waits_for, node.id)) return {not_known_yet};
     if (!is_present(node, status))
-        return {node.incarnation == Incarnation{} ? "never heard" : node.leaving ? "left" : "silent", Tone::bad};
-    if (node.leaving) return {"leaves", Tone::risk};
+        return {node.incarnation == Incarnation{} ? "never heard" : node.is_stopping() ? "left" : "silent", Tone::bad};
+    if (node.is_stopping()) return {"leaves", Tone::risk};
     if (node.draining) return {elections_led_by(node.id, status).empty() ? "drained" : "draining", Tone::risk};
     if (node.unfit) return {"fails check", Tone::risk};
     if (node.voter && !node.votes) return {"starts", Tone::risk};

@@ -50,7 +50,7 @@ JobVoters job_voters(const Status& status) {
     };
     if (status.voter && !status.new_state) add(status.name, status.report, status.unix_s);
     for (const PeerStatus& peer : status.peers) {
-        const bool is_up = status.hears(peer) && !peer.is_silent && !peer.leaving;
+        const bool is_up = status.hears(peer) && !peer.is_silent && !peer.is_stopping();
         if (peer.voter && is_up && (peer.votes || !peer.new_state)) add(peer.name, peer.report, peer.unix_s);
     }
     return found;

@@ -62,7 +62,7 @@ void look_at_silence(Findings& found, const Status& status) {
     SilentHosts workers = silent;
     for (const PeerStatus& peer : status.peers) {
         const bool is_silent = workers.erase(peer.id) > 0;
-        if (!is_silent || peer.leaving) continue;
+        if (!is_silent || peer.is_stopping()) continue;
         found.push_back(silence_of_hosts(status, {*silent.find(peer.id)}, silent));
         // Its work stays where it is, if a majority hears it.
         if (peer.is_heard_elsewhere) found.back().sentence = peer.name + " is silent here, though other voters hear it";

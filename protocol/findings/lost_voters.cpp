@@ -28,7 +28,7 @@ std::vector<FileOfHost> known_files(const Status& status, NodeId without) {
 
 // A daemon that has died counts as heard for one more lease, here and on the other voters.
 bool seems_to_run(const Status& status, const PeerStatus& peer) {
-    if (status.hears(peer) && !peer.leaving && !peer.is_silent && peer.hindrance.empty()) return true;
+    if (status.hears(peer) && !peer.is_stopping() && !peer.is_silent && peer.hindrance.empty()) return true;
     return peer.is_heard_elsewhere && std::ranges::any_of(status.peers, [&](const PeerStatus& other) {
                return status.hears(other) && other.acknowledges(peer.id) &&
                       std::ranges::contains(other.wanted_voters, peer.id);

@@ -18,7 +18,8 @@ namespace {
 std::vector<std::string> voters_that_miss_it(const Status& status) {
     std::vector<std::string> names;
     for (const PeerStatus& peer : status.peers) {
-        const bool is_up = peer.voter && status.hears(peer) && !peer.quarantine && !peer.leaving && !peer.other_mesh;
+        const bool is_up =
+            peer.voter && status.hears(peer) && !peer.quarantine && !peer.is_stopping() && !peer.other_mesh;
         if (is_up && (!peer.acknowledges(status.self) || peer.knows_later_life)) names.push_back(peer.name);
     }
     return names;
@@ -73,7 +74,7 @@ std::string why_peer_is_not_ready(const Status& status, const PeerStatus& peer) 
     if (peer.is_too_old()) return "its version is too old";
     if (is_given_up(status, peer)) return "it is down, and the change of the voters has not removed it yet";
     if (!status.hears(peer)) return status.name + " does not hear it";
-    if (peer.leaving) return "it is shutting down";
+    if (peer.is_stopping()) return "it is shutting down";
     if (peer.is_silent) return "it has been silent for " + text(*peer.heard_ago);
     if (!peer.votes) return "it does not vote yet";
     if (!peer.same_membership || peer.other_mesh) return "it has another list of voters";
@@ -135,7 +136,7 @@ std::string why_not_ready_for(const Status& status, const ElectionName& name) {
     const auto work = std::ranges::find(status.work, name, &WorkStatus::name);
     // A run ends with its lease. Until then it works on while voters restart, and must keep its traffic.
     const bool works_on = work != status.work.end() && work->standing == Standing::works && work->runs > 0;
-    if (works_on && status.is_worker && !status.leaving) return "";
+    if (works_on && status.is_worker && !status.is_told_to_stop()) return "";
     if (std::string why = why_not_ready(status); !why.empty()) return why;
     if (work != status.work.end() && work->standing == Standing::fails) {
         return name.str() + " fails here: its last run " + work->last_failure;
@@ -186,7 +187,7 @@ std::vector<std::string> what_is_missing(const Status& status) {
 
 std::string why_not_ready(const Status& status) {
     const auto& wanted = status.wanted_voters;
-    if (status.leaving) return "it is shutting down";
+    if (status.is_told_to_stop()) return "it is shutting down";
     if (!status.stands_aside_for.empty()) return stands_aside_text;
     if (status.is_worker) return why_worker_is_not_ready(status);
     if (!status.voter && std::ranges::contains(wanted, status.self)) {

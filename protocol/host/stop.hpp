@@ -1,5 +1,16 @@
 // How far the stop of this daemon has come, and how long it still waits for running work. core/node_stop.cpp tells it
 // what runs. Numbers in brackets are rules of docs/internals/rules.md.
+//
+//   state     is true            what leads to the next state
+//   running                      any signal or order to stop: take()
+//   put off   is_put_off()       Only a restart rests here. A stop signal, the end of the jobs and older locks, or the
+//                                end of the waits: begin()
+//   waiting   waits_for_job()    The services are handed over. The end of the last job or lock, or of the waits:
+//             and has_begun()    note_jobs()
+//   leaving   is_leaving()       Each election has settled: the daemon exits.
+//
+// Beside the state, each stop signal raises the urgency: the first begins the stop, the next ends the jobs, and the
+// last ends the grace. The waits end at waits_until(), at the last signal, or when no majority is linked: end_waits().
 #pragma once
 
 #include <cstdint>

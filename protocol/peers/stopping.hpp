@@ -7,7 +7,7 @@ namespace bellwether::protocol {
 
 // A host that waits for a job or a lock still counts for a majority. For an operator it is as good as gone.
 [[nodiscard]] inline bool is_stopping(const Heartbeat& heartbeat) {
-    return heartbeat.leaving || heartbeat.report.has("stop_waits");
+    return heartbeat.leaving || heartbeat.report.has_waiting_stop();
 }
 
 // A daemon of 0.15.0 also says `draining` while its stop waits.

@@ -23,11 +23,13 @@ struct KnownVoter {
 };
 
 // A quarantine ends by itself within the time that an election takes; new state may stay for as long as a host is down.
-bool will_vote(const PeerStatus& peer) { return (peer.votes || (peer.quarantine && !peer.new_state)) && !peer.leaving; }
+bool will_vote(const PeerStatus& peer) {
+    return (peer.votes || (peer.quarantine && !peer.new_state)) && !peer.is_stopping();
+}
 
 std::vector<KnownVoter> voters_of(const Status& status) {
     std::vector<KnownVoter> voters;
-    KnownVoter self{.id = status.self, .votes = !status.new_state && !status.leaving, .is_known = true};
+    KnownVoter self{.id = status.self, .votes = !status.new_state && !status.is_told_to_stop(), .is_known = true};
     for (const PeerStatus& peer : status.peers) {
         const bool heard = status.hears(peer);
         if (heard) self.hears.push_back(peer.id);

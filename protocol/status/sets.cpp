@@ -18,7 +18,8 @@ std::set<NodeId> hosts_that_are_up(const Status& status) {
     std::set<NodeId> hosts;
     if (status.voter && status.priority > Priority{}) hosts.insert(status.self);
     for (const PeerStatus& peer : status.peers) {
-        if (peer.voter && peer.priority > Priority{} && status.hears(peer) && !peer.leaving) hosts.insert(peer.id);
+        if (peer.voter && peer.priority > Priority{} && status.hears(peer) && !peer.is_stopping())
+            hosts.insert(peer.id);
     }
     return hosts;
 }

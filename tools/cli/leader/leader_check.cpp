@@ -33,7 +33,7 @@ std::string expected_preemption(const Status& status, const ElectionStatus& elec
 }
 
 std::string why_not_for(const Status& status, const ElectionStatus& election, Duration span) {
-    if (status.leaving) return "it is shutting down";
+    if (status.is_told_to_stop()) return "it is shutting down";
     // A drained node leads on until another one can.
     if (status.draining && has_candidate(election)) return "it is being drained";
     if (election.heir != protocol::nobody) return "it hands over to " + status.name_of(election.heir);

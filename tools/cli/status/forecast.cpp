@@ -68,7 +68,8 @@ int run_forecast(const Source& source, const ForecastOptions& options) {
     protocol::Findings faults = findings(status);
     std::erase_if(faults, [](const auto& finding) {
         return finding.severity == protocol::Severity::info && finding.code != "job_on_one_host" &&
-               finding.code != "no_successor" && finding.code != "host_silent" && finding.code != "stop_waits";
+               finding.code != "no_successor" && finding.code != "host_silent" &&
+               finding.code != protocol::code_of_waiting_stop();
     });
     if (options.is_for_one) {
         const bool is_set = status.set_named(options.election) != nullptr;

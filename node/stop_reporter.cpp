@@ -1,4 +1,4 @@
-#include "node/stop_watch.hpp"
+#include "node/stop_reporter.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -28,8 +28,8 @@ std::string outlook_of(const protocol::Trouble& work) {
 
 // The time for the hand-over is asked anew when the waits are over: a lock that began meanwhile may have a longer
 // grace.
-void StopWatch::follow(protocol::Time now, const protocol::DaemonStop& stop,
-                       const std::function<protocol::Duration()>& time_for_handover) {
+void StopReporter::follow(protocol::Time now, const protocol::DaemonStop& stop,
+                          const std::function<protocol::Duration()>& time_for_handover) {
     if (!stop.is_asked()) return;
     const Stage stage = stop.ends_grace() ? Stage::exits : now < stop.waits_until() ? Stage::waits : Stage::hands_over;
     if (std::exchange(stage_, stage) == stage) return;
@@ -43,10 +43,12 @@ void StopWatch::follow(protocol::Time now, const protocol::DaemonStop& stop,
     supervisor_.tell("STOPPING=1\nSTATUS=\n" + request_for_time(deadline_ - now + leaving_allowance));
 }
 
-void StopWatch::tell_of_wait(const protocol::SelfReport& report) {
+void StopReporter::tell_of_wait(const protocol::SelfReport& report) {
     if (stage_ != Stage::waits) return;
     std::vector<protocol::Trouble> awaited = report.troubles;
-    std::erase_if(awaited, [](const auto& each) { return each.code != "stop_waits" && each.code != "revoke_ignored"; });
+    std::erase_if(awaited, [](const auto& each) {
+        return each.code != protocol::code_of_waiting_stop() && each.code != "revoke_ignored";
+    });
     for (const protocol::Trouble& work : awaited) {
         const auto is_same = [&](const auto& told) { return told.text == work.text && told.state == work.state; };
         if (std::ranges::any_of(awaited_, is_same)) continue;

@@ -12,9 +12,9 @@
 
 namespace bellwether::node {
 
-class StopWatch {
+class StopReporter {
 public:
-    explicit StopWatch(const ServiceManager& supervisor) : supervisor_{supervisor} {}
+    explicit StopReporter(const ServiceManager& supervisor) : supervisor_{supervisor} {}
 
     // Call it in each turn. `time_for_handover` is asked only when the stop has moved on.
     void follow(protocol::Time now, const protocol::DaemonStop& stop,
