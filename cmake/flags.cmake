@@ -43,6 +43,9 @@ if(NOT BELLWETHER_SANITIZE AND CMAKE_BUILD_TYPE MATCHES "Rel")
     # The daemon parses network input.
     add_compile_options(-fstack-protector-strong -fstack-clash-protection -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=2)
     add_link_options(LINKER:-z,relro,-z,now)
+    # Debian's own C++ library is older than that of our compiler. libgcc stays shared: with two copies of it, an
+    # exception from the library toml++ aborts the program.
+    add_link_options(-static-libstdc++)
 endif()
 if(NOT BELLWETHER_SANITIZE AND CMAKE_BUILD_TYPE STREQUAL Debug)
     # Code that is hardly optimised has many symbols, and gold links it in a third of the time.

@@ -22,10 +22,7 @@ esac
 tools/install-dependencies.sh --package
 mkdir -p build
 {
-    # Debian's own C++ library is older than that of our compiler.
-    # libgcc stays shared: with two copies of it, an exception from the library toml++ aborts the program.
-    cmake --preset release -B build/package -DCMAKE_INSTALL_PREFIX=/usr -DBUILD_TESTING=OFF \
-        -DCMAKE_{EXE,SHARED}_LINKER_FLAGS=-static-libstdc++ &&
+    cmake --preset release -B build/package -DCMAKE_INSTALL_PREFIX=/usr -DBUILD_TESTING=OFF &&
         cmake --build build/package &&
         (cd build/package && rm -f ./*.deb && cpack)
 } >build/package.log || {
