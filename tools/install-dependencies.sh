@@ -47,7 +47,7 @@ gate_packages=(
     flake8 mypy shellcheck                                     # For Python and shell scripts.
     python3-z3                                                 # Checks the proof.
     zsh                                                        # Runs the blocks that users paste.
-    checkstyle eslint node-typescript                          # For Java and JavaScript.
+    checkstyle                                                 # For Java.
     python3-pip python3-setuptools python3-venv python3-wheel  # Install the Python package.
     default-jdk-headless golang-go jq                          # Run the clients and examples.
 )

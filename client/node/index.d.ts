@@ -1,3 +1,25 @@
+/** One of these words, or one that a later release adds. */
+type OneOf<Word extends string> = Word | (string & {});
+
+/** Why a node leads, or why none does: docs/announcements.md. */
+export type Reason = OneOf<'unknown' | 'elected' | 'renewed' | 'stepdown' | 'transfer' | 'drain' | 'shutdown' | 'health'
+  | 'preempted' | 'session_ended' | 'lease_lost' | 'no_quorum'>;
+
+/** Why a call has failed, as in docs/sessions.md, or why the signal of a leadership has aborted. */
+export type Code = Reason | 'timeout' | 'interrupted' | 'cancelled' | 'expired' | 'stuck' | 'left' | 'silent'
+  | 'stopped' | 'leaving' | 'limit' | 'bad_request' | 'forbidden' | 'exists' | 'node_stands' | 'observer' | 'clock'
+  | 'overlap' | 'other_command' | 'running' | 'succeeded' | 'not_known' | 'not_past' | 'ambiguous' | 'no_run';
+
+/** What a call was waiting for when it gave up: docs/sessions.md. It is '' if no cause is known. */
+export type Cause = OneOf<'' | 'held' | 'deadlock' | 'paused' | 'no_majority' | 'drained' | 'check_fails'
+  | 'other_count' | 'other_mesh' | 'claimed' | 'earlier_job' | 'recording' | 'clock' | 'limit' | 'no_daemon'>;
+
+/** A Temporal.Instant, in words that also compile without the types of Temporal. */
+interface Instant {
+  readonly [Symbol.toStringTag]: 'Temporal.Instant';
+  readonly epochMilliseconds: number;
+}
+
 /** The right of this process to act, under one token. Its members may be destructured. */
 export interface Leadership {
   /** The fencing token. Send it with each write to a resource that can reject older tokens. */
@@ -76,7 +98,7 @@ export interface LeadOptions extends Options {
 
 export interface OnceOptions extends LeadOptions {
   /** The time for which the run was planned. The default is 250 ms from now, as a timer may fire early. */
-  at?: Date;
+  at?: Date | Instant;
   /** Where days begin, such as 'Europe/London'. The default is the zone of this process. */
   timeZone?: string;
   /** Runs the past slot of `at` if that has failed or never started, and otherwise rejects. */
@@ -101,21 +123,18 @@ export interface Announcement {
   /** Whether this host leads, through whichever process. */
   isLeader: boolean;
   token: number;
-  reason: string;
+  reason: Reason;
   metadata: Record<string, unknown>;
 }
 
 export class BellwetherError extends Error {
-  constructor(code: string, message: string);
-  /** 'timeout', 'interrupted', or a reason of docs/sessions.md. */
-  readonly code: string;
+  constructor(code: Code, message: string);
+  readonly code: Code;
   /**
-   * Only with the code 'timeout': the cause that stood when the wait gave up. It is a reason of `pending` in
-   * docs/sessions.md, such as 'held', 'paused', 'no_majority' or 'drained', or else 'limit' or 'no_daemon'. It is '' if
-   * no cause is known, and later releases may add words. 'held' does not say that the holder gets its work done. That
-   * word lasts for up to a second after the lock is free, so that it also covers the moment between two holders.
+   * Only with the code 'timeout'. 'held' does not say that the holder gets its work done. That word lasts for up to a
+   * second after the lock is free, so that it also covers the moment between two holders.
    */
-  readonly reason?: string;
+  readonly reason?: Cause;
 }
 
 /**

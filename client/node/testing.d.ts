@@ -1,4 +1,5 @@
-import { Announcement } from './index';
+/// <reference lib="esnext.disposable" />
+import { Announcement, Code, Reason } from './index.js';
 
 /**
  * A fake node to test programs that lead or follow. It has no mesh, does what the test tells it to do, and works on
@@ -27,9 +28,9 @@ export class FakeNode {
   /** Moves the deadline of a token to `lease` from now. */
   extend(token: number, lease?: number): void;
   /** Asks the process to stop. As with a real node, the process may finish what it has begun. */
-  revoke(token: number, reason?: string): void;
+  revoke(token: number, reason?: Reason): void;
   /** Ends the session of the process, which must stop at once. */
-  lose(reason?: string, text?: string): Promise<void>;
+  lose(reason?: Code, text?: string): Promise<void>;
   /** Tells a call of once() that the job of its slot has started on another host. */
   skip(): Promise<void>;
 
@@ -50,4 +51,6 @@ export class FakeNode {
   appear(): Promise<void>;
   /** Ends for good, and removes its folder. */
   close(): Promise<void>;
+  /** For `await using`. */
+  [Symbol.asyncDispose](): Promise<void>;
 }

@@ -132,6 +132,10 @@ class FakeNode {
     fs.rmSync(this.runDir, { recursive: true, force: true });
   }
 
+  [Symbol.asyncDispose]() {
+    return this.close();
+  }
+
   grantOf(token) {
     if (!this.grants.has(token)) throw new RangeError(`the token ${token} was not granted`);
     return this.grants.get(token);

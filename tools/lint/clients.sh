@@ -1,23 +1,22 @@
 #!/usr/bin/env bash
 # Checks the sources in Go, JavaScript and Java with gofmt, go vet, gotype, eslint, tsc, javac and checkstyle. It runs
-# all, and fails if any fails. Debian's packages: golang-go, eslint, node-typescript, default-jdk-headless, checkstyle.
+# all, and fails if any fails. Debian's packages: golang-go, default-jdk-headless, checkstyle. npm fetches the rest.
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit
 
-export NODE_PATH=/usr/share/nodejs # Only Debian's own build of Node.js looks there by itself.
 drivers=$PWD/tests/integration/clients
-ways=("$PWD"/tests/integration/{ends,waiting,combined,defaults,nested})
+ways=("$PWD"/tests/integration/{ends,waiting,combined,defaults,nested,locks})
 status=0
 fail() {
     echo "$1 failed" >&2
     status=1
 }
 
-if ! changes=$(gofmt -d client "$drivers" "${ways[@]}") || [[ -n $changes ]]; then
+if ! changes=$(gofmt -d client "$drivers" "${ways[@]}" tools/lab) || [[ -n $changes ]]; then
     echo "$changes"
     fail gofmt
 fi
-for source in ./... "$drivers/driver.go" "${ways[@]/%//program.go}"; do
+for source in ./... "$drivers/driver.go" "$PWD/tools/lab/lock_timers/timer.go" "${ways[@]/%//program.go}"; do
     (cd client/go && go vet "$source") || fail "go vet"
 done
 # With GOOS, go vet would first compile the standard library for a minute. The type checker that comes with Go reads it.
@@ -28,9 +27,17 @@ go build -o "$gotype" "$(go env GOROOT)/src/go/types/gotype.go" || fail "buildin
 for target in darwin:. windows:. windows:bellwethertest; do
     (cd client/go && CGO_ENABLED=0 GOOS=${target%:*} "$gotype" -c source "${target#*:}") || fail "gotype for $target"
 done
-eslint --format unix --no-eslintrc --config client/node/.eslintrc.json client "$drivers" "${ways[@]}" ||
+# The tools stay out of the package's folder, which tests and users copy.
+export NODE_PATH=$PWD/build/node-tools/node_modules
+if ! cmp --silent {client/node,"$NODE_PATH"}/package-lock.json; then
+    install -D -m 644 --target-directory build/node-tools client/node/package{,-lock}.json
+    { npm ci --prefix build/node-tools --ignore-scripts --no-audit --no-fund --loglevel warn &&
+        cp client/node/package-lock.json "$NODE_PATH"; } || fail npm
+fi
+"$NODE_PATH/.bin/eslint" --config client/node/eslint.config.js client/node "$drivers" "${ways[@]}" tools/lab ||
     fail eslint
-tsc --noEmit --strict --skipDefaultLibCheck --target es2020 --moduleResolution node "$drivers/types.ts" || fail tsc
+"$NODE_PATH/.bin/tsc" --noEmit --strict --skipDefaultLibCheck --module nodenext --lib esnext \
+    --typeRoots "$NODE_PATH/@types" --types node "$drivers/types.ts" || fail tsc
 mapfile -t library < <(find client/java/src -name '*.java')
 mapfile -t programs < <(find client/examples "$drivers" "${ways[@]}" tools/lab -name '*.java')
 javac -Xlint:all -Werror -Xdoclint:all/protected -Xdoclint/package:-bellwether.internal --release 17 \

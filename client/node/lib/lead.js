@@ -40,7 +40,7 @@ async function campaign(election, options, wishes, { wait = new Wait(options.tim
     wait.watch(undefined);
     forget();
   }
-  if (signal && signal.aborted) return null;
+  if (signal?.aborted) return null;
   throw Object.assign(new BellwetherError('timeout', complaint), { reason });
 }
 

@@ -1,5 +1,4 @@
 // What every daemon refuses, and which of its refusals are final, so that the fake node does the same.
-/* global BigInt */
 'use strict';
 
 const NAME_RULE = 'the name of an election has 1 to 64 of [a-zA-Z0-9_-]';

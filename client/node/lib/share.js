@@ -100,7 +100,7 @@ class Share {
     const { shard } = grant;
     if (!this.seats.has(shard)) this.seats.set(shard, { shard });
     const seat = Object.assign(this.seats.get(shard), { grant, isRevoked: false });
-    if (seat.term && seat.term.lingers) this.giveBack(seat, seat.term.outcome);
+    if (seat.term?.lingers) this.giveBack(seat, seat.term.outcome);
     else if (seat.term) seat.term.lease.end('expired');
     else if (this.isLeaving) this.giveBack(seat);
     this.extend([shard], grant);
@@ -178,7 +178,7 @@ class Share {
     term.lease.drop('expired');
     term.lingers = !term.hasSettled;
     if (!term.lingers) seat.term = undefined;
-    const isNewest = seat.grant && seat.grant.token === term.lease.token;
+    const isNewest = seat.grant?.token === term.lease.token;
     if (isNewest || seat.isRevoked || term.outcome || this.isLeaving) this.giveBack(seat, term.outcome);
     else if (seat.grant) this.report(`-${seat.shard}/ready`); // That newer token begins with its next deadline.
     this.onChange();

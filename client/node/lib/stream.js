@@ -1,5 +1,4 @@
 // The lines of one session. Another thread reads them, so the work can take them without a turn of its event loop.
-/* global Atomics, SharedArrayBuffer */
 'use strict';
 
 const { MessageChannel, receiveMessageOnPort } = require('node:worker_threads');

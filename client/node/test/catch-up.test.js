@@ -1,5 +1,4 @@
 // mayAct() reads the lines that have arrived, and after a stall waits for the next deadline.
-/* global Atomics, SharedArrayBuffer */
 'use strict';
 
 const assert = require('node:assert/strict');

@@ -113,3 +113,28 @@ test('a watcher hears what is announced', async (context) => {
   node.announce({ leader: 'b' });
   assert.equal((await watcher.next()).value.leader, 'b');
 });
+
+test('await using closes the node', async () => {
+  let runDir;
+  {
+    await using node = await FakeNode.start();
+    runDir = node.runDir;
+  }
+  assert.equal(require('node:fs').existsSync(runDir), false);
+});
+
+test('a job takes its slot from a Temporal.Instant', { skip: !globalThis.Temporal }, async (context) => {
+  const { node, options } = await setUp(context);
+  const askedFor = [];
+  const answer = node.answer;
+  node.answer = (request, response) => {
+    askedFor.push(new URL(request.url, 'http://fake').searchParams);
+    return answer.call(node, request, response);
+  };
+  const at = globalThis.Temporal.Instant.from('2027-07-01T00:00:00Z');
+  const ran = bellwether.once('report', '1d', () => {}, { ...options, at, timeZone: 'Asia/Kolkata' });
+  await node.grant();
+  assert.equal(await ran, true);
+  const query = askedFor.find((each) => each.has('time'));
+  assert.deepEqual([query.get('time'), query.get('utc_offset')], ['1814400000', '19800']);
+});

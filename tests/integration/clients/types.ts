@@ -1,6 +1,6 @@
 // What the types of the Node.js package must accept and reject. tools/lint/clients.sh compiles this file.
-import { BellwetherError, lead, leadShards, leader, lock, once, owner, watch } from '../../../client/node';
-import { FakeNode } from '../../../client/node/testing';
+import { BellwetherError, lead, leadShards, leader, lock, once, owner, watch } from '../../../client/node/index.js';
+import { FakeNode } from '../../../client/node/testing.js';
 
 export async function accepted(signal: AbortSignal): Promise<string | null> {
   await lead('jobs', async ({ token, signal: ending, mayAct, timeLeft }) => {
@@ -16,11 +16,13 @@ export async function accepted(signal: AbortSignal): Promise<string | null> {
 }
 
 export async function withShards(): Promise<number | undefined> {
-  const node = await FakeNode.start({ patience: 100 });
+  await using node = await FakeNode.start({ patience: 100 });
   await leadShards('orders', 12, ({ shard, shards, token }) => shard + shards + token, { runDir: node.runDir });
   await leadShards('orders', 12, () => node.wasStuck(1001), { stuckAfter: 30000, exitWhenStuck: true });
   await lead('jobs', () => {}, { grace: 60000 });
   await once('report', '1d', () => {}, { at: new Date(), timeZone: 'Europe/London' });
+  await once('report', '1d', () => {}, { at: Temporal.Now.instant() });
+  await node.lose('a_word_of_a_later_release');
   node.announce(await owner('orders', 3, { wait: 500 }), { shard: 3 });
   return node.stopped(await node.grant({ shard: 3 }));
 }
@@ -39,6 +41,8 @@ export async function rejected(): Promise<string> {
   await leadShards('orders', 12, () => {}, { priority: 3 });
   // @ts-expect-error: a number could be seconds or milliseconds.
   await once('report', 60, () => {});
+  // @ts-expect-error: its zone would be ignored.
+  await once('report', '1d', () => {}, { at: Temporal.Now.zonedDateTimeISO() });
   // @ts-expect-error: only a job has a slot.
   await lead('jobs', ({ slot }) => slot);
   // @ts-expect-error: there may be no leader.

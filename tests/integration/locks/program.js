@@ -1,5 +1,4 @@
 // The program for Node.js. __init__.py describes it.
-/* global Atomics, SharedArrayBuffer */
 'use strict';
 
 const { once } = require('node:events');
