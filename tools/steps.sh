@@ -35,7 +35,7 @@ report_steps() {
 need_linux() {
     [[ $(uname -s) != Linux ]] || return 0
     echo "bellwether needs Linux 5.3 or later, and this is $(uname -s)." \
-        "docs/platforms.md has one command that runs the demo in a container with Debian 13." >&2
+        "docs/platforms.md has one command that runs the demo in a container with Debian 12." >&2
     exit 1
 }
 

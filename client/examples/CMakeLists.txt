@@ -10,3 +10,4 @@ target_compile_features(worker PRIVATE cxx_std_23)
 
 add_executable(who_leads who_leads.c)
 target_link_libraries(who_leads PRIVATE bellwether::c)
+target_compile_features(who_leads PRIVATE c_std_23)

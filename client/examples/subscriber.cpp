@@ -1,5 +1,5 @@
 // Prints each change of the leader, with cppzmq and msgpack-cxx alone. docs/announcements.md has the fields.
-//     g++ -std=c++20 -DMSGPACK_NO_BOOST client/examples/subscriber.cpp -lzmq -o subscriber
+//     g++ -std=c++23 -DMSGPACK_NO_BOOST client/examples/subscriber.cpp -lzmq -o subscriber
 //     ./subscriber ipc://$BELLWETHER_RUN_DIR/leader.sock
 #include <msgpack.hpp>
 #include <zmq_addon.hpp>

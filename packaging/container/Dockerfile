@@ -5,6 +5,7 @@ USER root
 COPY . /source
 RUN /source/tools/install-toolchain.sh && /source/tools/package.sh && /source/tools/release.sh
 
+# The package fits only the Debian that has built it.
 FROM debian:12-slim
 RUN --mount=type=bind,from=build,source=/source/build/package,target=/packages \
     --mount=type=bind,from=build,source=/source/build/archives,target=/archives \

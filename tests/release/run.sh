@@ -38,7 +38,7 @@ export PYTHONPATH=$PWD/tests
 python() { /usr/bin/python3 -B "$@"; }
 
 check_uses() {
-    g++ -std=c++20 -DMSGPACK_NO_BOOST client/examples/subscriber.cpp -lzmq -o "$BELLWETHER_BIN/example-subscriber"
+    g++ -std=c++23 -DMSGPACK_NO_BOOST client/examples/subscriber.cpp -lzmq -o "$BELLWETHER_BIN/example-subscriber"
     configure dev
     tests/run.py dev uses --programs "$BELLWETHER_BIN" --equipped
 }

@@ -1,5 +1,5 @@
 # Your consumer of shards with `bellwether run`.
-FROM debian:12-slim
+FROM debian:13-slim
 COPY --from=bellwether:0.16.0 /usr/bin/bellwether /usr/bin/
 COPY consumer.sh /usr/local/bin/consumer
 # Only for Compose, where the worker runs in the same container.

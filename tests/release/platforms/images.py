@@ -20,6 +20,7 @@ class Images(boxes.TestCase):
         box = self.builder = self.box("builder", "builder")
         self.names = {DAEMON, CONSUMER, "bellwether:archive", "pause:latest"}
         box.sh("""podman import --change "ENV=PATH=$PATH" /share/base.tar localhost/debian:12-slim
+            podman import --change "ENV=PATH=$PATH" /share/base13.tar localhost/debian:13-slim
             podman tag debian:12-slim mambaorg/micromamba:debian12-slim
             tar -C /usr/bin -c catatonit | podman import --change 'ENTRYPOINT=["/catatonit","-P"]' - localhost/pause""")
         box.sh(f"""tar -xf build/archives/*.tar.gz -C /tmp; cd /tmp/bellwether-*

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# roots.sh LAB: makes LAB/share/base.tar (stands in for debian:12-slim) and LAB/root (Debian with systemd and the container
-# engines). The engines are installed only there, never on the host. Needs root and debootstrap.
+# roots.sh LAB: makes LAB/share/base.tar and base13.tar (they stand in for debian:12-slim and 13-slim) and LAB/root
+# (Debian with systemd and the container engines). The engines are installed only there, never on the host.
+# Needs root and debootstrap.
 set -euo pipefail
 lab=$(realpath -m "$1") root=$(realpath -m "$1")/root
 # shellcheck disable=SC2016 # apt fills it in.
@@ -10,6 +11,9 @@ echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/fast"
 unshare --mount debootstrap --variant=minbase bookworm "$root" "$mirror" >"$lab/roots.log"
 rm -f "$root"/var/cache/apt/archives/*.deb
 tar -C "$root" -cf "$lab/share/base.tar" .
+unshare --mount debootstrap --variant=minbase trixie "$root-13" "$mirror" >>"$lab/roots.log"
+tar -C "$root-13" --exclude '*.deb' -cf "$lab/share/base13.tar" .
+rm -rf --one-file-system "$root-13"
 printf '#!/bin/sh\nexit 101\n' | install /dev/stdin "$root/usr/sbin/policy-rc.d"
 chroot "$root" env DEBIAN_FRONTEND=noninteractive apt-get -qq --no-install-recommends install \
     systemd systemd-sysv dbus sudo iproute2 procps curl jq \

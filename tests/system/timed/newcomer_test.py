@@ -285,7 +285,7 @@ class SlowSubscriber(harness.TestCase):
     def test_each_example_skips_what_has_queued_up_while_it_worked(self):
         harness.need("g++")
         folder = self.folder()
-        harness.run("g++", "-std=c++20", "-DMSGPACK_NO_BOOST", ROOT / "client/examples/subscriber.cpp", "-lzmq",
+        harness.run("g++", "-std=c++23", "-DMSGPACK_NO_BOOST", ROOT / "client/examples/subscriber.cpp", "-lzmq",
                     cwd=folder, timeout=180)
         in_python, = manual.blocks("docs/announcements.md", "python")
         for topic, *command in ((b"leader/default/", folder / "a.out", f"ipc://{folder}/leader.sock"),
