@@ -33,7 +33,8 @@ def build(client: str, checkout: Path, folder: Path) -> Command:
         return [folder / "in-cpp"]
     if client == "Go":
         (folder / "timer.go").write_text((TIMERS / "timer.go").read_text())
-        (folder / "go.mod").write_text(f'module timer\nrequire bellwether v0.0.0\nreplace bellwether => "{checkout}/client/go"\n')
+        (folder / "go.mod").write_text(
+            f'module timer\nrequire bellwether v0.0.0\nreplace bellwether => "{checkout}/client/go"\n')
         run("go", "build", "-o", "in-go", "timer.go", cwd=folder)
         return [folder / "in-go"]
     if client == "Python":

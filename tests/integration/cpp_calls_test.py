@@ -81,7 +81,8 @@ class Fence(_Calls):
 
     def test_a_session(self):
         printed, = manual.blocks("docs/client.md", "cpp", "An event loop of your own")
-        self.assert_old_step_books_nothing(cpp.build(self.folder() / "cpp", printed.replace("backups", "orders") + LOOP))
+        source = printed.replace("backups", "orders") + LOOP
+        self.assert_old_step_books_nothing(cpp.build(self.folder() / "cpp", source))
 
     def test_a_session_in_c(self):
         program = self.folder() / "booker"

@@ -87,9 +87,11 @@ class _Circles(harness.TestCase):
         audit = "env", "--default-signal=INT,QUIT", *lock("audit")  # The test itself may run in the background.
         calls = [first.spawn(*audit, "sh", "-c", f'{wait}; "$@" & exec sleep 9', "sh", *lock("books"), "true"),
                  second.spawn(*lock("books"), "sh", "-c", f'{wait}; "$@"', "sh", *lock("audit"), "true"),
-                 first.spawn(*lock("costs"), "bash", "-c", f'{wait}; : && "$@" & sleep 9', "sh", *lock("bills"), "true"),
+                 first.spawn(*lock("costs"), "bash", "-c", f'{wait}; : && "$@" & sleep 9', "sh",
+                             *lock("bills"), "true"),
                  second.spawn(*lock("bills"), "sh", "-c", f'{wait}; "$@"', "sh", *lock("costs"), "true"),
-                 first.spawn(*lock("cash"), *lock("cheques"), "sh", "-c", f'{wait}; "$@"', "sh", *lock("debts"), "true"),
+                 first.spawn(*lock("cash"), *lock("cheques"), "sh", "-c", f'{wait}; "$@"', "sh",
+                             *lock("debts"), "true"),
                  second.spawn(*lock("debts"), "sh", "-c", f'{wait}; "$@"', "sh", *lock("cash"), "true")]
         for call in calls:
             call.until_says("holds")

@@ -22,6 +22,7 @@ serves() {
     daemon=$!
     BELLWETHER_RUN_DIR=$work/run "$1" >"$said" 2>&1 &
     service=$!
+    # shellcheck disable=SC2016 # The inner shell expands it.
     timeout 60 sh -c 'until grep -q "with token" "$0"; do sleep 0.1; done' "$said" || cat "$said" "$work/daemon.log"
     kill "$service" "$daemon"
     wait "$daemon"

@@ -5,7 +5,7 @@ import signal
 import time
 
 import harness
-from harness import PYTHON, ROOT, Systemd, manual, until
+from harness import PYTHON, ROOT, Systemd, until
 from harness.places import RELEASES, release
 from harness.user import NewUser
 from integration.clients.cpp import Compiling
@@ -51,7 +51,8 @@ class UnderSystemd(harness.TestCase):
         self.a, self.b, _ = mesh
         self.a.stop()
         shipped = (ROOT / "packaging/bellwetherd@.service").read_text()
-        settings = "\n".join(re.findall(r"(?m)^(?:Type|TimeoutStopSec|WatchdogSec|RestartKillSignal|KillMode)=.*", shipped))
+        keys = "Type|TimeoutStopSec|WatchdogSec|RestartKillSignal|KillMode"
+        settings = "\n".join(re.findall(rf"(?m)^(?:{keys})=.*", shipped))
         self.systemd = Systemd(self.a, {"bellwetherd@.service": f"""[Service]
 {settings}
 ExecStart=/usr/bin/bellwetherd {self.a.file} --node %i --state-dir {mesh.folder}/state --run-dir {mesh.folder}/run

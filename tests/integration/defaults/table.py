@@ -40,8 +40,8 @@ class Cell(NamedTuple):
 CELLS = [Cell(way, shape, end, kind) for end, shapes in ROWS.items() for kind in KINDS for shape in shapes
          for way in PACKAGES]
 
-UNASKED = ("Work in Go, Java and C++ often watches only its context, interrupt or stop token. So that must come as soon "
-           "as the process wakes, since a frozen service may have a successor, and it cannot be taken back")
+UNASKED = ("Work in Go, Java and C++ often watches only its context, interrupt or stop token. So that must come as "
+           "soon as the process wakes, since a frozen service may have a successor, and it cannot be taken back")
 
 LIMITS = [
     Sentence(r".*_(service|shard)_freeze_.*", "beside", "docs/limits.md",

@@ -293,7 +293,7 @@ def cancelled_wait(scene):
 
 
 def cancelled_work(scene):
-    """In Go, Node.js and C++ the work is told, and returns. Elsewhere an exception breaks it off, whatever it awaits."""
+    """In Go, Node.js and C++ the work is told, and returns. Elsewhere an exception breaks off whatever it awaits."""
     holder = scene.hold(release_on_error=True)
     waiter = scene.queue()
     holder.order("cancel")

@@ -4,6 +4,6 @@
               until the file `go` exists, and says "books" under a further lock that all share
     chain     a task holds a lock, says "visits", begins the next such task, and does not wait for it
     pair      for ../deadlocks_test.py: under the lock $OUTER, it says "holds", waits for `go`, and says "books" under
-              $INNER, for which it waits $TIMEOUT seconds, if that is set. Of a timeout it prints the reason and the text
+              $INNER, for which it waits $TIMEOUT seconds, if that is set. Of a timeout it prints reason and text
     job       for ../restarted_jobs_test.py: it says "books" in a daily job with the default wait
 """
