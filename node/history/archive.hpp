@@ -85,6 +85,7 @@ private:
     void lose_file(const DatabaseError& error);
     // Calls it again with an empty history: in a new file if the old one is damaged, in memory if the disk fails.
     void use(const std::function<void(AccountFile&)>& job);
+    void expect_change();
     void write(const Accounts& accounts, std::uint64_t position);
     [[nodiscard]] Accounts take_relayed(Accounts& accounts);
     void take_back_losses(const Accounts& accounts);
@@ -122,6 +123,7 @@ private:
     enum class Unshown : std::uint8_t { nothing, releases_of_locks, changes };
     Unshown unshown_ = Unshown::changes;
     std::set<protocol::ElectionName> locks_;  // Of the accounts since the last tidy().
+    bool awaits_cause_of_lock_ = false;  // Then the account of a plain release is news, too.
     protocol::Time shown_at_ = protocol::long_ago;
     int portions_shown_ = 0;  // What that has cost; 0: next to nothing.
     bool have_shards_moved_ = false;  // Since their events were shown.
