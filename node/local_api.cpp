@@ -69,7 +69,7 @@ bool has_free_descriptor() { return Descriptor{::eventfd(0, EFD_CLOEXEC)}.get() 
 std::set<std::string> names_of(const Config& config, const NodeConfig& self) {
     std::array<char, 256> host{};
     ::gethostname(host.data(), host.size() - 1);
-    std::set<std::string> names(config.http_names.begin(), config.http_names.end());
+    std::set<std::string> names{std::from_range, config.http_names};
     for (std::string name : {self.name, self.heartbeat.host, self.vote.host, std::string{host.data()}}) {
         std::ranges::transform(name, name.begin(), [](unsigned char c) { return std::tolower(c); });
         names.insert(name.substr(0, name.find('.')));

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Gives a container the compiler and the tools that bellwether needs. Debian 12 and 13 have only older ones.
+# Gives a container or a build machine the compiler and the tools that bellwether needs. Debian 12 and 13 have only older ones.
 set -euo pipefail
 
 usage() {

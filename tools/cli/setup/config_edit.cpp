@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <ranges>
 #include <set>
 #include <utility>
 #include <variant>
@@ -125,8 +126,9 @@ void set_keys(Editor& editor, const Value& old, const std::vector<std::string>& 
     const std::vector<std::string> had = texts_of(old);
     const bool has_lines = editor.between(begin, end).contains('\n');
     const auto* array = std::get_if<Array>(&old.data);
-    const bool one_more = keys.size() == had.size() + 1 && std::ranges::starts_with(keys, had);
-    const bool last_ones = keys.size() < had.size() && std::ranges::ends_with(had, keys);
+    const bool one_more = keys.size() == had.size() + 1 && std::ranges::equal(keys | std::views::take(had.size()), had);
+    const bool last_ones =
+        keys.size() < had.size() && std::ranges::equal(had | std::views::drop(had.size() - keys.size()), keys);
     if (array != nullptr && has_lines && one_more) {
         append_item(editor, array->back(), node::quote(keys.back()));
     } else if (array != nullptr && has_lines && last_ones) {
