@@ -53,8 +53,8 @@ std::optional<sim::Options> hunting_ground(std::string_view name) {
     if (options.has_circles) {  // A wait counts only after 5 s.
         options.has_locks = true;
         options.duration = std::chrono::minutes{2};
-    } else if (options
-                   .has_locks) {  // Their progress is judged after the faults, and busy locks make each second costly.
+    } else if (options.has_locks) {
+        // Their progress is judged after the faults, and busy locks make each second costly.
         options.duration = std::chrono::seconds{1};
         options.nodes = 3;
     }

@@ -137,8 +137,11 @@ void LockTakers::keep_alive(Thread& thread) {
 
 void LockTakers::go_on(Thread& thread) {
     if (thread.is_careless && thread.calls.empty()) {
-        thread.locks.resize(dice_.between(1, 3));
-        for (ElectionName& lock : thread.locks) lock = drawn_lock("-account-" + std::to_string(dice_.below(4)));
+        // Few calls want a lock of their own thread, or those would leave no time for longer circles.
+        std::uint64_t account = dice_.below(3);
+        const std::uint64_t step = dice_.once_in(8) ? 0 : dice_.between(1, 2);
+        thread.locks.resize(dice_.once_in(4) ? 3 : 2);
+        for (ElectionName& lock : thread.locks) lock = drawn_lock("-account-" + std::to_string((account += step) % 3));
     }
     if (thread.calls.size() == thread.locks.size()) {
         thread.has_ended = thread.is_of_crowd;
