@@ -11,6 +11,7 @@ namespace bellwether::protocol {
 void look_at_circles(Findings& found, const Status& status) {
     for (const LockCircle& circle : status.lock_circles) {
         std::vector<std::string> locks;
+        locks.reserve(circle.holders.size());
         for (const LockHolder& holder : circle.holders) locks.push_back('"' + holder.lock.str() + '"');
         const LockHolder& first = circle.holders.front();
         add_to(found,

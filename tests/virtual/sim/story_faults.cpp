@@ -64,8 +64,7 @@ constexpr Word fault_words[] = {
 
 const Word& fault_word(StoryLine& line) {
     const std::string name = line.word("a fault");
-    const auto* const word =
-        std::find_if(std::begin(fault_words), std::end(fault_words), [&](const Word& one) { return one.name == name; });
+    const auto* const word = std::ranges::find(fault_words, name, &Word::name);
     if (word != std::end(fault_words)) return *word;
     std::string known;
     for (const Word& one : fault_words) known += " " + std::string{one.name};

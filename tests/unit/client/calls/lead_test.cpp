@@ -55,7 +55,7 @@ TEST_F(AServiceInRealTime, KeepsItsTokenUntilTheLastStepHasEnded) {
         is_told.count_down();
         step_ends.wait();
     };
-    auto call = start([&] { return bellwether::lead("relay", work, with()); });
+    [[maybe_unused]] const auto call = start([&] { return bellwether::lead("relay", work, with()); });
     grant("relay", {1001});
     has_begun.get_future().wait();
     stop_.request_stop();
@@ -160,7 +160,7 @@ TEST_F(AServiceInRealTime, AStopCallbackThatBlocksSilencesNoSession) {
         has_begun.set_value();
         is_called.wait();
     };
-    auto call = start([&] { return bellwether::lead("relay", work, with()); });
+    [[maybe_unused]] const auto call = start([&] { return bellwether::lead("relay", work, with()); });
     grant("relay", {1001});
     has_begun.get_future().wait();
     node_->revoke({1001}, protocol::Reason::drain, 1h);

@@ -55,7 +55,8 @@ TEST_F(ShardsInRealTime, OneThatFailsRestsWhileTheOthersGoOn) {
 }
 
 TEST_F(ShardsInRealTime, OneThatRestsReportsTheCleanStop) {
-    auto call = start([&] { return bellwether::lead_shards("orders", 1, [](Shard&) {}, with()); });
+    [[maybe_unused]] const auto call =
+        start([&] { return bellwether::lead_shards("orders", 1, [](Shard&) {}, with()); });
     grant("orders-0", {1001});
     EXPECT_EQ(await<session::Resign>("orders-0")->exit_status, 0);
     (void)node_->await<session::Campaign>(200ms);
@@ -79,7 +80,8 @@ TEST_F(ShardsInRealTime, OneThatHangsIsShownAndAwaited) {
 }
 
 TEST_F(ShardsInRealTime, StandAgainAtTheNextDaemon) {
-    auto call = start([&] { return bellwether::lead_shards("orders", 2, work_until_told, with()); });
+    [[maybe_unused]] const auto call =
+        start([&] { return bellwether::lead_shards("orders", 2, work_until_told, with()); });
     grant("orders-1", {1001}, 2s);
     node_.reset();
     node_.emplace(directory_.path(), protocol::Incarnation{2});
