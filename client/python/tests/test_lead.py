@@ -245,16 +245,12 @@ class LeadTest(unittest.TestCase):
         with self.assertRaisesRegex(bellwether.Error, "for each `with`"):
             worker.lead.__enter__()
 
-    def test_warns_once_if_a_lead_is_tested_before_it_is_entered(self):
+    def test_a_lead_is_true_only_once_it_is_entered(self):
         worker = self.start()
         self.node.grant()
         self.assertTrue(worker.entered.wait(PATIENCE))
-        with mock.patch("bellwether._lead.log") as log:
-            self.assertTrue(worker.lead)
-            log.warning.assert_not_called()
-            self.assertTrue(bellwether.lead("one") and bellwether.lead("two"))
-        log.warning.assert_called_once()
-        self.assertIn("write `with bellwether.lead(", log.warning.call_args.args[0])
+        self.assertTrue(worker.lead)
+        self.assertRaises(TypeError, bool, bellwether.lead("one"))
 
 
 class AsyncLeadTest(unittest.IsolatedAsyncioTestCase):
