@@ -26,7 +26,7 @@ class Restart(harness.SteadyCase):
             self.assertEqual([each["code"] for each in host.findings() if each["code"] in ("shutting_down", "drained")],
                              [])
             self.assertEqual((finding["severity"], finding["remedy"].count("SIGTERM")), ("warning", 1))
-            self.assertIn("lets running work end first", host.cli("forecast", status=None).text)
+            self.assertIn("restarts when its work has ended", host.cli("forecast", status=None).text)
         a.cli("run", "--election", "stock", "--lock", "--", "true")
         self.assertNotIn("asked to stop", service.output())
         done.touch()
