@@ -10,6 +10,7 @@ Each program in lab/lock_timers/ takes CALLERS WARM_UP COUNT. Under the last loc
 of all, it prints the time and its processor time, both in microseconds.
 """
 
+import random
 import statistics
 import sys
 from collections import defaultdict
@@ -84,7 +85,7 @@ def main() -> int:
         for callers in options.callers:
             times = defaultdict(list)
             for client in options.rounds * options.clients:
-                for name, version in versions.items():
+                for name, version in random.sample(list(versions.items()), len(versions)):  # The first one is slower.
                     if client in version.commands:
                         times[client + name].append(version.time(client, callers, options.warm_up, options.count))
             for name, of_client in times.items():
