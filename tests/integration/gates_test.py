@@ -87,7 +87,8 @@ class Linters(_SmallProject):
     def test_each_linter_of_the_clients_finds_its_fault(self):
         for folder in ("client/go", "client/node", "client/java", "client/examples", "tests/integration/clients",
                        "tests/integration/ends", "tests/integration/waiting", "tests/integration/combined",
-                       "tests/integration/defaults", "tests/integration/nested"):
+                       "tests/integration/defaults", "tests/integration/nested", "tests/integration/locks",
+                       "tools/lab"):
             shutil.copytree(ROOT / folder, self.root / folder)
         shutil.copy(ROOT / "tools/lint/clients.sh", self.root / "tools/lint")
         self.write("client/go/bad.go", 'package bellwether\nimport "fmt"\nfunc bad() { fmt.Printf("%d") }\n')
@@ -95,7 +96,7 @@ class Linters(_SmallProject):
         self.write("tests/integration/clients/types.ts", "const count: number = '';\n")
         self.write("client/java/src/main/java/bellwether/Bad.java",
                    "package bellwether;\nimport java.util.*;\nclass Bad { List raw; }\n")
-        self.expect(1, "tools/lint/run.sh clients", "gofmt failed", "Printf", "bad.js.*no-undef", "types.ts.*TS2322",
+        self.expect(1, "tools/lint/run.sh clients", "gofmt failed", "Printf", r"bad.js\n.*no-undef", "types.ts.*TS2322",
                     "Bad.java.*rawtypes", "Bad.java.*AvoidStarImport")
 
     def test_tidy_reads_what_any_commit_of_a_series_changed(self):
