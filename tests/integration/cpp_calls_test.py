@@ -161,12 +161,19 @@ class Process(_Calls):
     def test_after_its_own_stall_each_shard_whose_guard_has_said_no_begins_anew(self):
         a, = self.mesh("a", lease=1)
         shards = a.spawn(self.program, 64, "orders", "blocks")
-        for terms in 64, 128, 192:
-            until(lambda: shards.output().count("begins") >= terms, "all shards have begun")
+
+        def are_all_at_work():
+            begins, noes, ends = map(shards.output().count, ("begins", "hears no", "ends"))
+            return ends == noes and begins - ends == 64
+
+        for _ in range(3):
+            until(are_all_at_work, "all shards work")
             shards.send_signal(signal.SIGSTOP)
             time.sleep(1.5)
             shards.send_signal(signal.SIGCONT)
-            until(lambda: shards.output().count("ends") >= terms, "all have been told")
+            time.sleep(0.5)
+        until(are_all_at_work, "each shard that has heard no was told, and works again")
+        self.assertIn("hears no", shards.output())  # A shard stays if its extension is read before its guard is asked.
 
     def test_may_act_makes_no_system_call(self):
         a, = self.mesh("a")

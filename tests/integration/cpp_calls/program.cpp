@@ -60,6 +60,7 @@ void books(const Leadership& lead) {
 void blocks(const Leadership& lead) {
     const std::jthread asker{[lead] {
         while (lead.may_act()) std::this_thread::sleep_for(20ms);
+        say("hears no");
     }};
     std::latch told{1};
     const std::stop_callback at_end{lead.stop_token(), [&] { told.count_down(); }};
