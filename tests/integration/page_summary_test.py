@@ -20,8 +20,8 @@ class Verdicts(PageCase):
             b.spawn(*line(UNTIL_TOLD))
             job_of(a, "running")
             b.spawn("bellwether", "drain")
-            until(lambda: "b     drained" in a.cli("status").text, "status marks b")
-            page.until_says(".hosts", "\nb\tdrained\tbackups\t")
+            until(lambda: "b     draining" in a.cli("status").text, "status marks b")
+            page.until_says(".hosts", "\nb\tdraining\tbackups\t")
         with self.subTest("a service that keeps failing"):
             c.spawn("bellwether", "run", "--election", "mail", "--restart", "--", "false")
             until(lambda: 'no node leads "mail"' in c.cli("status", status=None).text, "status names the service")

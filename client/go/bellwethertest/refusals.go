@@ -28,7 +28,7 @@ var (
 var finalReasons = map[string]bool{
 	"exists": true, "node_stands": true, "observer": true, "forbidden": true, "bad_request": true, "overlap": true,
 	"clock": true, "interrupted": true, "other_command": true, "running": true, "no_run": true, "ambiguous": true,
-	"done": true, "unable": true, "succeeded": true, "not_known": true, "not_past": true,
+	"done": true, "unable": true, "succeeded": true, "not_known": true, "not_past": true, "deadlock": true,
 }
 
 type refusal struct {

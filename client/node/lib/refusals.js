@@ -8,7 +8,7 @@ const PERIOD_RULE = 'once_per must divide an hour (1s, 90s, 15m, 1h), divide a d
 const METADATA_RULE = 'the body is the metadata: one JSON object without fractions';
 const FINAL_REASONS = new Set(['exists', 'node_stands', 'observer', 'forbidden', 'bad_request', 'overlap', 'clock',
   'interrupted', 'other_command', 'running', 'no_run', 'ambiguous', 'done', 'unable', 'succeeded', 'not_known',
-  'not_past']);
+  'not_past', 'deadlock']);
 
 const SECOND = 1e9; // Nanoseconds.
 const HOUR = 3600 * SECOND;

@@ -13,7 +13,7 @@ PERIOD_RULE = ("once_per must divide an hour (1s, 90s, 15m, 1h), divide a day (2
 METADATA_RULE = "the body is the metadata: one JSON object without fractions"
 FINAL_REASONS = {"exists", "node_stands", "observer", "forbidden", "bad_request", "overlap", "clock", "interrupted",
                  "other_command", "running", "no_run", "ambiguous", "done", "unable", "succeeded", "not_known",
-                 "not_past"}
+                 "not_past", "deadlock"}
 
 SECOND = 10**9  # Nanoseconds.
 HOUR = 3600 * SECOND

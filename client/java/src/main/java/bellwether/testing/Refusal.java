@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 record Refusal(int status, String code, String text) {
     static final Set<String> FINAL_REASONS = Set.of("exists", "node_stands", "observer", "forbidden", "bad_request",
             "overlap", "clock", "interrupted", "other_command", "running", "no_run", "ambiguous", "done", "unable",
-            "succeeded", "not_known", "not_past");
+            "succeeded", "not_known", "not_past", "deadlock");
 
     private static final String NAME_RULE = "the name of an election has 1 to 64 of [a-zA-Z0-9_-]";
     private static final String SET_RULE = "the name of a set of shards may have 60 characters";
