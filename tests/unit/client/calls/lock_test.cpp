@@ -33,10 +33,17 @@ TEST_F(ALockInRealTime, TellsTheMeshOfNoFailureAfterAnException) {
 }
 
 TEST_F(ALockInRealTime, IsInterruptedIfItsDaemonDoesNotAcceptTheRelease) {
-    auto call = start([&] { return bellwether::lock("stock", [&](auto& /*held*/) { node_.reset(); }, with()); });
-    const auto stock = node_->election("stock");
-    ASSERT_TRUE(await<session::Campaign>("stock"));
-    stock.grant({1001}, 1h);
+    std::latch has_begun{1};
+    std::latch is_daemon_gone{1};
+    const auto work = [&](auto& /*held*/) {
+        has_begun.count_down();
+        is_daemon_gone.wait();
+    };
+    auto call = start([&] { return bellwether::lock("stock", work, with()); });
+    grant("stock", {1001});
+    has_begun.wait();
+    node_.reset();
+    is_daemon_gone.count_down();
     EXPECT_EQ(call.get().error().kind, Error::Kind::interrupted);
 }
 
