@@ -12,10 +12,10 @@ inline constexpr std::string_view oldest_peer = "0.15.0";
 // `version` is that of a heartbeat. One without a number is too old.
 [[nodiscard]] bool is_too_old(std::string_view version);
 
-// "a (version 0.14.0)"
+// "a (version 0.9.0)"
 [[nodiscard]] std::string with_version(std::string_view host, std::string_view version);
 
-// "this version works only with 0.15.0 or later"
+// "this version works only with VERSION or later"
 [[nodiscard]] std::string why_it_is_too_old();
 
 // The two ways out for a mesh that has such a voter.

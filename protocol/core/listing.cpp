@@ -6,7 +6,6 @@
 #include "protocol/base/wording.hpp"
 #include "protocol/core/node.hpp"
 #include "protocol/msgpack/map_writer.hpp"
-#include "protocol/peers/stopping.hpp"
 #include "protocol/status/workers.hpp"
 #include "protocol/workers/limits.hpp"
 #include "protocol/workers/names.hpp"
@@ -43,7 +42,7 @@ std::vector<WorkerObstacle> obstacles_of(const Life& life, const Host& host, Tim
     const bool has_begun = now >= life.came + time_for_links;
     const bool lacks_links = !host.quorum.reached([&](NodeId voter) { return life.reaches(voter); });
     if (lacks_links && now >= life.links_since + time_for_links) all.push_back({WorkerFault::no_majority});
-    if (is_drained(last)) all.push_back({WorkerFault::drained});
+    if (last.draining) all.push_back({WorkerFault::drained});
     if (last.unfit && has_begun) all.push_back({WorkerFault::unfit});
     const bool is_hindered = !all.empty();
     for (const WorkReport& work : life.works) {
@@ -110,7 +109,7 @@ std::vector<ListedWorker> Node::workers(Time now) const {
                             .route = life.route,
                             .version = last.version,
                             .started_unix_us = life.started.value,
-                            .draining = is_drained(last),
+                            .draining = last.draining,
                             .unfit = last.unfit,
                             .leaving = last.leaving,
                             .obstacles = obstacles_of(life, host_, now, crashes[life.name])};

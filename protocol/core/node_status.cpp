@@ -68,7 +68,7 @@ PeerStatus status_of_peer(const Host& host, const Peer& peer, Time now) {
         .quarantine = peer.last.quarantine,
         .new_state = peer.last.new_state,
         .leaving = is_stopping(peer.last),
-        .draining = is_drained(peer.last),
+        .draining = peer.last.draining,
         .unfit = peer.last.unfit,
         .same_membership = host.is_same_membership(peer.last.membership) && !host.is_of_other_mesh(peer.last),
         .same_config = peer.last.config_hash == host.setup.config_hash,

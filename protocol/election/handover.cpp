@@ -63,8 +63,7 @@ bool bears_silence(const Host& host, const Others& others, HandOver& handover, b
 
 }  // namespace
 
-// Names the lock or scheduled job for which an operator has to wait. Keep the words "holds the lock": `bellwether
-// drain` of 0.15.0 looks for them.
+// Names the lock or scheduled job for which an operator has to wait.
 std::string Election::job_text() const {
     const std::string& host = host_.setup.own().name;
     if (sessions_.holds_lock()) return "a command on " + host + " holds the lock \"" + name_.str() + '"';

@@ -10,9 +10,4 @@ namespace bellwether::protocol {
     return heartbeat.leaving || heartbeat.report.has_waiting_stop();
 }
 
-// A daemon of 0.15.0 also says `draining` while its stop waits.
-[[nodiscard]] inline bool is_drained(const Heartbeat& heartbeat) {
-    return heartbeat.draining && !is_stopping(heartbeat);
-}
-
 }  // namespace bellwether::protocol
