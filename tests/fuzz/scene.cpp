@@ -5,6 +5,7 @@
 
 #include "protocol/local/local_codec.hpp"
 #include "tests/fuzz/target.hpp"
+#include "tests/fuzz/waits.hpp"
 
 namespace bellwether::fuzz {
 
@@ -189,7 +190,8 @@ void Scene::command() {
                  .kind = static_cast<CommandKind>(of % 5),
                  .election = election(),
                  .target = {static_cast<std::uint16_t>(of / 5 % 7)},
-                 .hold = std::chrono::seconds{1 + of / 35}});
+                 .hold = std::chrono::seconds{1 + of / 35},
+                 .stop = static_cast<StopKind>(of / 5 % 4)});
 }
 
 void Scene::hide() {
@@ -241,10 +243,12 @@ void Scene::session_speaks() {
             join.kills = (kind & 1U) != 0;
             join.is_lock = (kind & 2U) != 0;
             join.is_inner = join.is_lock && (kind & 4U) != 0;
+            join.is_of_package = (kind & 8U) != 0;
+            if (join.is_lock) join.lock_call = any_lock_call(*choices_, last_granted_);
             return step(SessionEvent{session, std::move(join)});
         }
         case 2: return step(SessionEvent{session, SessionAlive{.stuck_after = of / 32 * std::chrono::seconds{5}}});
-        case 3:
+        case 3: return step(SessionEvent{session, any_report(*choices_)});
         case 4: return step(SessionEvent{session, SessionRevoked{last_granted_}});
         case 5: return step(SessionEvent{session, SessionResign{}});
         case 6: return step(SessionEvent{session, SessionLost{}});

@@ -63,12 +63,25 @@ std::vector<ControlRequest> requests() {
             {.id = 4, .type = "transfer", .target = "bravo", .hold = std::chrono::seconds{60}},
             {.id = 5, .type = "drain"},
             {.id = 6, .type = "undrain"},
-            {.id = 7, .type = "transfer", .target = "nobody"}};
+            {.id = 7, .type = "transfer", .target = "nobody"},
+            {.id = 8, .type = "drain", .is_endless = true}};
 }
 
 session::Campaign inner_lock() {
-    return {.election = *ElectionName::parse("lock"), .priority = Priority{1}, .is_lock = true, .is_inner = true};
+    return {.election = *ElectionName::parse("lock"),
+            .priority = Priority{1},
+            .is_lock = true,
+            .is_inner = true,
+            .is_package = true,
+            .lock_call = *parse_lock_call("endless blocks=lock:1001 inside=work:1001")};
 }
+
+session::Campaign call_with_default_wait() {
+    return {.election = *ElectionName::parse("job"),
+            .once = session::Once{.per = std::chrono::hours{1}, .has_default_wait = true}};
+}
+
+session::Alive stopped_command() { return {.exit_status = 1, .stopped_command = 4711}; }
 
 session::Campaign service_under_run() {
     return {.election = *ElectionName::parse("service"), .is_service = true, .kills = true};
@@ -111,6 +124,12 @@ Seeds wire_seeds() {
     Seeds seeds;
     for (std::size_t i = 0; i < names.size(); ++i) seeds[names[i]] = wire_frame(messages[i]);
 
+    Heartbeat waiting = std::get<Heartbeat>(messages.front());
+    waiting.elections.front().remarks = {.holds_lock = true, .has_next_call = true};
+    waiting.report.troubles = {{code_of_waiting_stop(), "a job", TroubleState::restart, 300}};
+    waiting.lock_waits = {{.is_endless = true, .host = "web", .pid = 4711, .since_ms = 6000, .seen_ms = 100}};
+    seeds["waiting_heartbeat"] = wire_frame(waiting);
+
     HeartbeatWriter writer{"mesh"};
     for (const std::uint64_t turn : {1U, 3U}) writer.take(tests::long_heartbeat_of(tests::two, turn, 16));
     seeds["repeated_heartbeat"] = input_of(writer.whole_frame());
@@ -132,41 +151,47 @@ Seeds local_seeds() {
     follower.leader = "";
     follower.metadata.clear();
     const ControlReply refused{.id = 3, .done = false, .reason = "no_target", .text = "transfer needs a target"};
-    return {{"leader", behind(0, input_of(encode_announcement(announcement(), true)))},
-            {"view", behind(0, input_of(encode_announcement(announcement(), false)))},
-            {"follower", behind(0, input_of(encode_announcement(follower, true)))},
-            {"done", behind(1, input_of(encode_reply({.id = 2, .done = true})))},
-            {"refused", behind(1, input_of(encode_reply(refused)))},
-            {"json_of_an_announcement", behind(2, input_of(encode_announcement(announcement(), true)))},
-            {"json_of_every_kind", behind(2, {every_kind.begin(), every_kind.end()})},
-            {"campaign", behind(3, input_of(session::encode(session::Campaign{
-                                       .metadata = announcement().metadata, .priority = Priority{5}, .forks = true})))},
-            {"inner_lock", behind(3, input_of(session::encode(inner_lock())))},
-            {"kills", behind(3, input_of(session::encode(service_under_run())))},
-            {"stuck_after", behind(3, input_of(session::encode(holder_that_may_hang())))},
-            {"holds", behind(3, input_of(session::encode(session::Holds{.pid = 4711})))},
-            {"waits", behind(3, input_of(session::encode(session::Holds{.pid = 4711, .kill = false})))},
-            {"answer", behind(3, input_of(session::encode(session::Answer{.nonce = 5})))},
-            {"alive", behind(3, input_of(session::encode(session::Alive{})))},
-            {"revoked", behind(3, input_of(session::encode(session::Revoked{.token = {1001}})))},
-            {"resign", behind(3, input_of(session::encode(session::Resign{})))},
-            {"challenge", behind(4, input_of(session::encode(session::Challenge{.nonce = 5}, {7})))},
-            {"joined", behind(4, input_of(session::encode(session::Joined{.session = 1}, {7})))},
-            {"held", behind(4, input_of(session::encode(session::HeldProcess{.pid = 4711, .killable = true}, {7})))},
-            {"granted", behind(4, input_of(session::encode(session::Granted{.token = {1001},
-                                                                            .valid_until = at_ns(2'000'000'000),
-                                                                            .clock = at_ns(1'000'000'000)},
-                                                           {7})))},
-            {"extended", behind(4, input_of(session::encode(session::Extended{.token = {1001},
-                                                                              .valid_until = at_ns(2'000'000'000),
-                                                                              .clock = at_ns(1'000'000'000)},
-                                                            {7})))},
-            {"revoke",
-             behind(4, input_of(session::encode(
-                           session::Revoke{.token = {1001}, .reason = Reason::drain, .deadline = at_ns(2'000'000'000)},
-                           {7})))},
-            {"session_refused", behind(4, input_of(session::encode(session::Refused{"limit", "no more"}, {7})))},
-            {"session_announcement", behind(4, input_of(session::encode(announcement(), {7})))}};
+    return {
+        {"leader", behind(0, input_of(encode_announcement(announcement(), true)))},
+        {"view", behind(0, input_of(encode_announcement(announcement(), false)))},
+        {"follower", behind(0, input_of(encode_announcement(follower, true)))},
+        {"done", behind(1, input_of(encode_reply({.id = 2, .done = true})))},
+        {"refused", behind(1, input_of(encode_reply(refused)))},
+        {"json_of_an_announcement", behind(2, input_of(encode_announcement(announcement(), true)))},
+        {"json_of_every_kind", behind(2, {every_kind.begin(), every_kind.end()})},
+        {"campaign", behind(3, input_of(session::encode(session::Campaign{
+                                   .metadata = announcement().metadata, .priority = Priority{5}, .forks = true})))},
+        {"inner_lock", behind(3, input_of(session::encode(inner_lock())))},
+        {"kills", behind(3, input_of(session::encode(service_under_run())))},
+        {"stuck_after", behind(3, input_of(session::encode(holder_that_may_hang())))},
+        {"default_wait", behind(3, input_of(session::encode(call_with_default_wait())))},
+        {"stopped", behind(3, input_of(session::encode(stopped_command())))},
+        {"holds", behind(3, input_of(session::encode(session::Holds{.pid = 4711})))},
+        {"waits", behind(3, input_of(session::encode(session::Holds{.pid = 4711, .kill = false})))},
+        {"answer", behind(3, input_of(session::encode(session::Answer{.nonce = 5})))},
+        {"alive", behind(3, input_of(session::encode(session::Alive{})))},
+        {"revoked", behind(3, input_of(session::encode(session::Revoked{.token = {1001}})))},
+        {"resign", behind(3, input_of(session::encode(session::Resign{})))},
+        {"challenge", behind(4, input_of(session::encode(session::Challenge{.nonce = 5}, {7})))},
+        {"joined", behind(4, input_of(session::encode(session::Joined{.session = 1}, {7})))},
+        {"held", behind(4, input_of(session::encode(session::HeldProcess{.pid = 4711, .killable = true}, {7})))},
+        {"granted", behind(4, input_of(session::encode(session::Granted{.token = {1001},
+                                                                        .valid_until = at_ns(2'000'000'000),
+                                                                        .clock = at_ns(1'000'000'000)},
+                                                       {7})))},
+        {"extended", behind(4, input_of(session::encode(session::Extended{.token = {1001},
+                                                                          .valid_until = at_ns(2'000'000'000),
+                                                                          .clock = at_ns(1'000'000'000)},
+                                                        {7})))},
+        {"revoke",
+         behind(4, input_of(session::encode(
+                       session::Revoke{.token = {1001}, .reason = Reason::drain, .deadline = at_ns(2'000'000'000)},
+                       {7})))},
+        {"circle", behind(4, input_of(session::encode(session::Pending{"held", "a circle", true}, {7})))},
+        {"wait_up_to",
+         behind(4, input_of(session::encode(session::Refused{"leaving", "it stops", std::chrono::seconds{360}}, {7})))},
+        {"session_refused", behind(4, input_of(session::encode(session::Refused{"limit", "no more"}, {7})))},
+        {"session_announcement", behind(4, input_of(session::encode(announcement(), {7})))}};
 }
 
 Seeds control_seeds() {
@@ -186,7 +211,8 @@ Seeds control_seeds() {
     };
     seeds["session"] = life({.election = *ElectionName::parse("work"), .metadata = announcement().metadata}, {});
     seeds["inner_lock"] = life(inner_lock(), holder_that_may_hang());
-    seeds["kills"] = life(service_under_run(), {});
+    seeds["kills"] = life(service_under_run(), stopped_command());
+    seeds["default_wait"] = life(call_with_default_wait(), {});
     return seeds;
 }
 

@@ -57,7 +57,8 @@ Seeds http_seeds() {
                              "2\r\n{}\r\n0\r\n\r\n")},
             {"job", local(http_request("POST /lead/backup?once_per=1h&time=1800000000&utc_offset=-3600&wait_ms=500"))},
             {"inner_lock", local("POST /lead/a?lock=1&priority=1 HTTP/1.1\r\nHost: a\r\nInner-Lock: 1\r\n"
-                                 "Stuck-After-Ms: never\r\n\r\n")},
+                                 "Lock-Call: endless blocks=a:1001 inside=b:2001\r\nStuck-After-Ms: never\r\n\r\n")},
+            {"default_wait", local("POST /lead/backup?once_per=1h HTTP/1.1\r\nHost: a\r\nDefault-Wait: 1\r\n\r\n")},
             {"service", local("POST /lead/web HTTP/1.1\r\nHost: a\r\nService: 1\r\n\r\n")},
             {"shard_stops", local(http_request("POST /lead/orders-0/started?token=1001") +
                                   http_request("POST /lead/orders-0/stopped?token=1001&unused=1") +

@@ -61,6 +61,7 @@ Seeds worker_port_seeds() {
                               choose(worker_brings_records, {0, 0, 1, 0, 0x10, 8, 0x44, 0}),
                               wait})},
         {"order", in_a_row({{0}, wins, choose(operator_orders, {0x10}), choose(worker_responds, {0, 0}), wait})},
+        {"lock_waits", in_a_row({{0}, wins, choose(worker_beats, {0, 12, 0x86, 3, 1, 1, 1, 0, 0x30, 12, 0}), wait})},
         {"closed_elections", in_a_row({{0},
                                        beat(0, 0x13),
                                        beat(0, 0x17),
@@ -88,6 +89,10 @@ Seeds worker_seeds() {
                           choose(votes_come, {0, 0, 0, 0, 0}), answers(1), records, records,
                           choose(session_speaks, {5}), wait})},
         {"order", in_a_row({wins, choose(order_comes, {0x10, 0, 0}), choose(session_speaks, {3}), answers(0), wait})},
+        {"inner_lock", in_a_row({choose(session_speaks, {4, 0, 0}), answers(0), choose(votes_come, {0, 0, 0, 0, 0}),
+                                 wait, answers(1), choose(session_speaks, {12, 0x14, 1, 0}),
+                                 choose(all_answer, {11, 2, 3, 1, 1, 0x81, 0, 0, 1, 0, 0, 0}), wait})},
+        {"restarts", in_a_row({wins, choose(command_comes, {14}), choose(session_speaks, {8, 0xc4}), wait})},
         {"new_voters",
          in_a_row({wins, choose(roster_comes, {1}), choose(all_answer, {10, 1, 0, 0, 0, 1, 0, 0, 0}), wait})},
         {"frame", in_a_row({wins, choose(frame_comes, with_length(wire_seeds().at("worker_answer"))), wait})}};

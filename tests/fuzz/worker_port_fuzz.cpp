@@ -8,6 +8,7 @@
 #include "protocol/peers/voter_steps.hpp"
 #include "protocol/workers/limits.hpp"
 #include "tests/fuzz/target.hpp"
+#include "tests/fuzz/waits.hpp"
 #include "tests/fuzz/worker_scenes.hpp"
 
 namespace bellwether::fuzz {
@@ -75,7 +76,10 @@ private:
                 .eligible = static_cast<Eligible>(2 - more % 4 % 3),
                 .holder = static_cast<std::uint16_t>(more == 0xff ? 0 : 1),
                 .metadata_version = more / 16U % 2,
-                .remarks{.shards = any_count(more / 32), .killed_after_ms = more / 64U % 2}};
+                .remarks{.shards = any_count(more / 32),
+                         .killed_after_ms = more / 64U % 2,
+                         .holds_lock = more % 16 >= 8,
+                         .has_next_call = more % 16 >= 12}};
     }
 
     WorkerHeartbeat heartbeat() {
@@ -104,6 +108,7 @@ private:
                 beat.heartbeat.membership = Membership{.generation = 9, .lists = {{{1}}}}.mark();
                 break;
             case 11: beat.ends = {{.election = any_election(5), .token = token_of({1}, 1), .died = true}}; break;
+            case 12: add_waits(beat.heartbeat, choices_); break;
             default: break;
         }
         // In any order, and one may come twice.

@@ -7,6 +7,7 @@
 #include "protocol/base/shards.hpp"
 #include "protocol/peers/voter_steps.hpp"
 #include "tests/fuzz/target.hpp"
+#include "tests/fuzz/waits.hpp"
 #include "tests/support/wire_messages.hpp"
 
 namespace bellwether::fuzz {
@@ -27,8 +28,19 @@ SessionJoin any_join(std::uint8_t choice, Time now) {
                      .shards = election.view().starts_with("jobs-") ? any_count(choice / 8) : std::uint16_t{}};
     if (choice >= 128 && join.shards == 0) {
         join.once = session::Once{.per = 60s, .time = moment_of(now).time_of_day, .wait = 1s, .again = choice >= 224};
+        join.once->has_default_wait = join.is_apart = choice >= 192;
     }
     return join;
+}
+
+SessionJoin any_lock(Steering& choices, Token granted) {
+    const std::uint8_t of = choices.byte();
+    return {.election = any_election(of),
+            .priority = Priority{1},
+            .is_of_package = of / 8 % 2 == 0,
+            .is_lock = true,
+            .is_inner = of / 16 % 2 == 1,
+            .lock_call = any_lock_call(choices, granted)};
 }
 
 }  // namespace
@@ -75,9 +87,9 @@ SessionEvent any_session_event(Steering& choices, Token granted, Time now) {
     switch (of % 8) {
         case 0: return {session, any_join(choices.byte(), now)};
         case 1: return {session, SessionJoin{.metadata{0x81, 0xa1, 's', 1}, .priority = Priority{choices.byte()}}};
-        case 2: return {session, SessionAlive{}};
-        case 3:
-        case 4: return {session, SessionRevoked{granted}};
+        case 2: return {session, any_report(choices)};
+        case 3: return {session, SessionRevoked{granted}};
+        case 4: return {session, any_lock(choices, granted)};
         case 5: return {session, SessionResign{.exit_status = of}};
         case 6: return {session, SessionLost{}};
         default: return {session, SessionGone{}};
