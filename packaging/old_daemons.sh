@@ -3,7 +3,7 @@
 # shellcheck shell=sh disable=SC2154
 
 # That of the daemon. tools/cut_release.sh sets both.
-oldest_peer=0.15.0
+oldest_peer=0.16.0
 
 # Prints the pids of the processes that run this program, but for those in containers.
 processes_of() {

@@ -5,7 +5,7 @@
 
   <groupId>bellwether</groupId>
   <artifactId>bellwether-client</artifactId>
-  <version>0.16.0</version>
+  <version>0.17.0</version>
   <name>bellwether-client</name>
   <description>Lead from a Java program: one process of a few hosts does the work</description>
 

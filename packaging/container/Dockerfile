@@ -1,5 +1,5 @@
 # An image with the static programs; docs/containers.md shows how to run it. Build it in the root of the repository:
-#     docker build -f packaging/container/Dockerfile -t bellwether:0.16.0 .
+#     docker build -f packaging/container/Dockerfile -t bellwether:0.17.0 .
 FROM mambaorg/micromamba:debian12-slim AS build
 USER root
 COPY . /source

@@ -1,5 +1,5 @@
 # The image from the programs of an archive, without a compiler or a package mirror. Build it in the unpacked archive:
-#     docker build -f packaging/container/archive.Dockerfile -t bellwether:0.16.0 .
+#     docker build -f packaging/container/archive.Dockerfile -t bellwether:0.17.0 .
 FROM debian:13-slim
 COPY bellwether bellwetherd /usr/bin/
 COPY packaging/container/with-worker.sh /usr/bin/with-worker

@@ -14,7 +14,7 @@ x-container: &container
 
 x-node: &node
   <<: *container
-  image: bellwether:0.16.0
+  image: bellwether:0.17.0
   build:
     context: ../..
     dockerfile: packaging/container/Dockerfile
@@ -23,7 +23,7 @@ x-node: &node
 
 x-web: &web
   <<: *container
-  image: bellwether-web:0.16.0
+  image: bellwether-web:0.17.0
   profiles: [web]
 
 # The nodes mount the directory of mesh.toml and keys/. A mount of one file would keep a key that was replaced.
@@ -55,7 +55,7 @@ services:
   # Compose cannot give each replica a sidecar, so the worker runs in the container of the service.
   consumer:
     <<: *container
-    image: bellwether-consumer:0.16.0
+    image: bellwether-consumer:0.17.0
     profiles: [workers]
     # So that `down` stops the work before the voters.
     depends_on: [a, b, c]

@@ -7,7 +7,7 @@
 namespace bellwether::protocol {
 
 // The minor release before this one. tools/cut_release.sh sets it.
-inline constexpr std::string_view oldest_peer = "0.15.0";
+inline constexpr std::string_view oldest_peer = "0.16.0";
 
 // `version` is that of a heartbeat. One without a number is too old.
 [[nodiscard]] bool is_too_old(std::string_view version);

@@ -57,7 +57,7 @@ spec:
       initContainers:
         # The worker has the name of the pod.
         - name: bellwetherd
-          image: bellwether:0.16.0
+          image: bellwether:0.17.0
           # A native sidecar: it starts before the service and stops after it.
           restartPolicy: Always
           env:
@@ -91,7 +91,7 @@ spec:
             - {name: run, mountPath: /run/bellwether}
       containers:
         - name: consumer
-          image: bellwether-consumer:0.16.0
+          image: bellwether-consumer:0.17.0
           command: [bellwether, run, --election, orders, --shards, "24", --restart, --, consumer]
           env:
             # The reading commands, such as `bellwether why`, ask a voter.

@@ -5,8 +5,8 @@ resources: [statefulset.yaml, network-policy.yaml]
 configurations: [labels.yaml]
 # For images in a registry, add newName: registry.example.org/NAME.
 images:
-  - {name: bellwether, newTag: 0.16.0}
-  - {name: bellwether-web, newTag: 0.16.0}
+  - {name: bellwether, newTag: 0.17.0}
+  - {name: bellwether-web, newTag: 0.17.0}
 replicas:
   - {name: bellwether, count: 3}
 # With fixed names a change of these files restarts no pod. The daemons reload them.

@@ -79,7 +79,7 @@ spec:
               app: bellwether
       initContainers:
         - name: bellwetherd
-          image: bellwether:0.16.0
+          image: bellwether:0.17.0
           # A native sidecar: it starts before the service and stops after it.
           restartPolicy: Always
           env:
@@ -119,7 +119,7 @@ spec:
         # No probes: the service does not run in the pods that wait, and they must be ready, too. So a rollout does not
         # notice a broken release; upgrade.sh does.
         - name: web
-          image: bellwether-web:0.16.0
+          image: bellwether-web:0.17.0
           # With IPv6, write http://[$(POD_IP)]:8080.
           command: [bellwether, run, --election, web, --restart, --metadata, "url=http://$(POD_IP):8080", --, web]
           env:
