@@ -24,7 +24,7 @@ class Nest:
     """
 
     def __init__(self, name: str, is_async: bool) -> None:
-        self._name = name
+        self._name = str.__str__(name)  # A member of an Enum would be formatted as its own name.
         self._token = 0
         self._thread = threading.current_thread()
         self._block: FrameType | None = None  # The frame of the `with`, while the lock is held.
@@ -74,7 +74,8 @@ class Nest:
         """
         held = [(each, each._block) for each in _held.copy()
                 if (each._caller is self._caller if is_async else each._thread is self._thread)]
-        stack = {frame for frame, _ in traceback.walk_stack(sys._getframe())} if held else ()
+        # Without this frame: it would hold itself, and so keep the files and memory of all callers after their return.
+        stack = {frame for frame, _ in traceback.walk_stack(sys._getframe(1))} if held else ()
         return [each for each, block in held if block and (block in stack or _is_coroutine(block) and not is_async)]
 
 

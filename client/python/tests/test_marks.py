@@ -3,10 +3,12 @@
 import asyncio
 import concurrent.futures
 import contextlib
+import enum
 import gc
 import os
 import threading
 import unittest
+import weakref
 from unittest import mock
 
 import bellwether
@@ -73,6 +75,23 @@ class LockCallTest(_Case):
 
         with self.lock("around"):
             self.assertRegex(asyncio.run(take()), r"^inside=around:\d+ blocks=own:\d+ endless$")
+
+    def test_a_member_of_an_enum_is_named_by_its_value(self):
+        class Locks(str, enum.Enum):
+            STOCK = "stock"
+
+        with self.lock(Locks.STOCK):
+            self.assertEqual(self.words_of("inner"), ["blocks=stock", "endless"])
+
+    def test_a_nested_call_keeps_no_variable_of_its_caller_alive(self):
+        def export():
+            local = threading.Event()
+            with self.lock("source"), self.lock("target"):
+                return weakref.ref(local)
+
+        gc.disable()
+        self.addCleanup(gc.enable)
+        self.assertIsNone(export()())
 
     def test_only_the_innermost_32_locks_are_named(self):
         with contextlib.ExitStack() as stack:
