@@ -27,12 +27,11 @@ go build -o "$gotype" "$(go env GOROOT)/src/go/types/gotype.go" || fail "buildin
 for target in darwin:. windows:. windows:bellwethertest; do
     (cd client/go && CGO_ENABLED=0 GOOS=${target%:*} "$gotype" -c source "${target#*:}") || fail "gotype for $target"
 done
-# The tools stay out of the package's folder, which tests and users copy.
 export NODE_PATH=$PWD/build/node-tools/node_modules
-if ! cmp --silent {client/node,"$NODE_PATH"}/package-lock.json; then
-    install -D -m 644 --target-directory build/node-tools client/node/package{,-lock}.json
+if ! cmp --silent {tools/lint/node,"$NODE_PATH"}/package-lock.json; then
+    install -D -m 644 --target-directory build/node-tools tools/lint/node/package{,-lock}.json
     { npm ci --prefix build/node-tools --ignore-scripts --no-audit --no-fund --loglevel warn &&
-        cp client/node/package-lock.json "$NODE_PATH"; } || fail npm
+        cp tools/lint/node/package-lock.json "$NODE_PATH"; } || fail npm
 fi
 "$NODE_PATH/.bin/eslint" --config client/node/eslint.config.js client/node "$drivers" "${ways[@]}" tools/lab ||
     fail eslint
