@@ -79,6 +79,14 @@ TEST(JobLedger, GivesEachChangeOfTheFollowedJobsOnceAndInOrder) {
     EXPECT_EQ(read, expected);
 }
 
+TEST(JobLedger, ADeclarationWithTheStageOfARunIsNoRun) {
+    Record declaration = job_record(0, Stage::started);
+    declaration.details.reason = "declared";
+    const Outline outline{{&declaration}, new_year};
+    EXPECT_EQ(outline.last_run, nullptr);
+    EXPECT_EQ(outline.run_before, nullptr);
+}
+
 TEST(JobLedger, ARunInTheFutureHidesNoPresentOne) {
     const Ledger ledger{{job_record(0), job_record(60)}, {}};
     EXPECT_EQ(*Outline(ledger.of({}), new_year).last_run, job_record(0));
