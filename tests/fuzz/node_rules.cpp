@@ -40,6 +40,7 @@ NodeRules::NodeRules(const Setup& setup) : setup_{&setup} {}
 
 void NodeRules::begin(const Durable& disk) {
     disk_ = asked_for_ = disk;
+    life_ = disk.incarnation;
     last_write_ = 0;
     commands_.clear();
     published_at_.reset();
@@ -114,7 +115,7 @@ void NodeRules::check(const Send& send) {
     require(sender_of(send.message) == setup_->self, "a message in another's name");
     travels(send.message);
     if (const auto* request = std::get_if<VoteRequest>(&send.message)) {
-        require(request->incarnation == disk_.incarnation, "another life's vote request");
+        require(request->incarnation == life_, "another life's vote request");
         require(request->sent >= last_sent_, "the send time goes back");  // One for all voters.
         last_sent_ = request->sent;
     } else if (const auto* reply = std::get_if<VoteReply>(&send.message)) {
@@ -136,7 +137,7 @@ void NodeRules::check(const Publish& publish) {
     require(setup_->own().voter, "an observer publishes");
     require(!published_at_ || now_ >= *published_at_ + publish_spacing, "two heartbeats within the spacing");
     published_at_ = now_;
-    require(heartbeat.sender == setup_->self && heartbeat.incarnation == disk_.incarnation, "a heartbeat of another");
+    require(heartbeat.sender == setup_->self && heartbeat.incarnation == life_, "a heartbeat of another");
     require(heartbeat.sent > last_sent_, "the send time does not rise");
     last_sent_ = heartbeat.sent;
     require(heartbeat.floor <= disk_.floor, "shows a floor that is not on disk");
@@ -144,8 +145,7 @@ void NodeRules::check(const Publish& publish) {
     require(!disk_.new_state || !heartbeat.votes, "votes while its disk says new state");
     for (const ElectionView& view : heartbeat.elections) {
         require(view.voted <= record_of(disk_, view.name).term, "shows a vote that is not on disk");
-        require(view.stands != Stands::leading ||
-                    record_of(disk_, view.name).vote == Instance{setup_->self, disk_.incarnation},
+        require(view.stands != Stands::leading || record_of(disk_, view.name).vote == Instance{setup_->self, life_},
                 "leads without its own vote on disk");
     }
     travels(heartbeat);
@@ -170,7 +170,7 @@ void NodeRules::check(const Announce& announce) {
     auto& seq = last_seq_[said.election];
     require(said.seq > seq, "announcements do not rise in seq");
     seq = said.seq;
-    require(said.incarnation == disk_.incarnation, "an announcement of another life");
+    require(said.incarnation == life_, "an announcement of another life");
     require(!said.is_leader || said.leader_id == setup_->self, "leads, and names another");
     require(said.is_leader || !said.valid_until, "a deadline, and does not lead");
     auto read = decode_announcement(encode_announcement(said, true));
@@ -207,7 +207,7 @@ void NodeRules::check(const RoleChange& change) {
     require(!words(change).empty(), "a change of role without words");
     if (change.role != RoleName::leader) return;
     const ElectionRecord record = record_of(disk_, change.election);
-    require(record.term == change.term && record.vote == Instance{setup_->self, disk_.incarnation},
+    require(record.term == change.term && record.vote == Instance{setup_->self, life_},
             "leads a term without its own vote on disk");
 }
 

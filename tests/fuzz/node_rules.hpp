@@ -58,6 +58,7 @@ private:
 
     protocol::Time now_{};
     const protocol::StateMachine* machine_ = nullptr;
+    protocol::Incarnation life_{};  // The disk may already have that of the next life.
     protocol::Durable disk_;
     protocol::Durable asked_for_;  // The newest record; the disk's if none was asked for in this life.
     std::uint64_t last_write_ = 0;
