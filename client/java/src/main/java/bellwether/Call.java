@@ -13,7 +13,6 @@ import java.util.function.Function;
  * so that the mesh sees a clean stop.
  */
 public final class Call implements AutoCloseable {
-    private static final long TIDY_EVERY = 1000; // Milliseconds. Each attempt may cost a full garbage collection.
     private static final int ROOM_TO_TIDY = 1 << 20; // Bytes.
 
     private final Routine routine;
@@ -32,9 +31,7 @@ public final class Call implements AutoCloseable {
             routine.leave(); // The JVM ends already.
         }
         try {
-            Thread tidier = new Thread(this::tidyLater, "bellwether tidier"); // A full heap has no room for a new one.
-            tidier.setDaemon(true);
-            tidier.start();
+            Tidier.add(this);
             routine.start(this::finish);
         } catch (OutOfMemoryError e) { // There is no further thread, and the hook must not wait for one.
             finish(e);
@@ -122,21 +119,14 @@ public final class Call implements AutoCloseable {
                 result.completeExceptionally(new CompletionException(failure));
             }
             isTidy = true;
+            Tidier.remove(this);
         } catch (OutOfMemoryError e) {
             // The tidier tries again.
         }
     }
 
-    private void tidyLater() {
-        awaitDespiteInterrupts(ended);
-        try {
-            while (!isTidy) {
-                Thread.sleep(TIDY_EVERY);
-                tidy();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    void tidyIfEnded() {
+        if (ended.getCount() == 0 && !isTidy) tidy();
     }
 
     private static byte[] needRoom() {
