@@ -1,8 +1,8 @@
-// Finds the daemon of this host, by the same rules as the command `bellwether`.
+// Finds the daemon of this host, by the same rules as the command `bellwether`. Each call of a lock searches anew, and
+// the folders are local, so it reads them synchronously, which costs far less than the pool of threads.
 'use strict';
 
-const { existsSync, readFileSync } = require('node:fs');
-const fs = require('node:fs/promises');
+const fs = require('node:fs');
 const net = require('node:net');
 const path = require('node:path');
 const { BellwetherError } = require('./error');
@@ -14,44 +14,51 @@ const HOW = 'with runDir or with BELLWETHER_RUN_DIR in the environment';
 
 const socketOf = (node) => path.join(node, 'http.sock');
 
-// Any user can make a folder in /tmp.
-const isOurs = (folder) => fs.lstat(folder).then((it) => it.isDirectory() && it.uid === process.geteuid(), () => false);
+// Returns undefined if there is no such file, and null if this process may not know.
+function statOf(file, stat = fs.statSync) {
+  try {
+    return stat(file, { throwIfNoEntry: false });
+  } catch {
+    return null;
+  }
+}
 
-async function defaultBases() {
+// Any user can make a folder in /tmp.
+function isOurs(folder) {
+  const found = statOf(folder, fs.lstatSync);
+  return found?.isDirectory() && found.uid === process.geteuid();
+}
+
+function defaultBases() {
   if (process.geteuid() === 0) return [SYSTEM_BASE];
   const runtime = process.env.XDG_RUNTIME_DIR || '';
   if (path.isAbsolute(runtime)) return [path.join(runtime, 'bellwether'), SYSTEM_BASE];
   const own = `/tmp/bellwether-${process.geteuid()}`;
-  return await isOurs(own) ? [own, SYSTEM_BASE] : [SYSTEM_BASE];
+  return isOurs(own) ? [own, SYSTEM_BASE] : [SYSTEM_BASE];
 }
-
-const mayExist = (file) => fs.stat(file).then(() => true, (error) => error.code !== 'ENOENT');
 
 // Where tools/mesh.sh and `bellwetherd --dev` run their nodes. The latter always leads, so it must not take the place
 // of a real daemon that is down.
-async function trialBases() {
-  const signs = [...await defaultBases(), '/etc/bellwether/mesh.toml', '/etc/bellwether.toml',
+function trialBases() {
+  const signs = [...defaultBases(), '/etc/bellwether/mesh.toml', '/etc/bellwether.toml',
     `/tmp/bellwether-${process.geteuid()}`, `/run/user/${process.geteuid()}/bellwether`];
-  const hasRealMesh = (await Promise.all(signs.map(mayExist))).includes(true);
+  const hasRealMesh = signs.some((file) => statOf(file) !== undefined);
   const kinds = hasRealMesh ? ['mesh'] : ['mesh', 'dev'];
-  const bases = kinds.map((kind) => `/tmp/bellwether-${kind}-${process.geteuid()}`);
-  const ours = await Promise.all(bases.map(isOurs));
-  return bases.filter((_, index) => ours[index]);
+  return kinds.map((kind) => `/tmp/bellwether-${kind}-${process.geteuid()}`).filter(isOurs);
 }
 
-async function nodesBelow(folders, denied, depth = DEEPEST) {
-  const found = await Promise.all(folders.map(async (folder) => {
-    if (await fs.stat(socketOf(folder)).then((it) => it.isSocket(), () => false)) return [folder];
+function nodesBelow(folders, denied, depth = DEEPEST) {
+  return folders.flatMap((folder) => {
+    if (statOf(socketOf(folder))?.isSocket()) return [folder];
     try {
-      const entries = depth > 0 ? await fs.readdir(folder, { withFileTypes: true }) : [];
+      const entries = depth > 0 ? fs.readdirSync(folder, { withFileTypes: true }) : [];
       const below = entries.filter((entry) => entry.isDirectory()).map((entry) => path.join(folder, entry.name));
       return nodesBelow(below, denied, depth - 1);
     } catch (error) {
       if (error.code === 'EACCES' || error.code === 'ERR_ACCESS_DENIED') denied.push(folder);
       return [];
     }
-  }));
-  return found.flat();
+  });
 }
 
 async function answering(nodes) {
@@ -62,10 +69,9 @@ async function answering(nodes) {
   return nodes.filter((_, index) => answers[index]);
 }
 
-// Reads without waiting, so that the fake of this process cannot write or remove the file meanwhile.
 function findFake(runDir) {
   const file = runDir && path.join(runDir, PORT_FILE);
-  if (file && existsSync(file)) return { host: '127.0.0.1', port: readFileSync(file, 'utf8') };
+  if (file && fs.existsSync(file)) return { host: '127.0.0.1', port: fs.readFileSync(file, 'utf8') };
   throw new BellwetherError('forbidden', `bellwether needs Linux, and this is ${process.platform}: run the program ` +
     'in a container beside bellwetherd, or test it with the FakeNode of bellwether-client/testing.js');
 }
@@ -82,10 +88,10 @@ async function find(runDir) {
   const given = runDir || process.env.BELLWETHER_RUN_DIR;
   if (!IS_LINUX) return findFake(given);
   requirePermission('net', '--allow-net');
-  const bases = given ? [given] : await defaultBases();
+  const bases = given ? [given] : defaultBases();
   const denied = [];
-  let nodes = await nodesBelow(bases, denied);
-  if (!given && !nodes.length && !denied.length) nodes = await nodesBelow(await trialBases(), denied);
+  let nodes = nodesBelow(bases, denied);
+  if (!given && !nodes.length && !denied.length) nodes = nodesBelow(trialBases(), denied);
   if (!given && nodes.length > 1) nodes = await answering(nodes); // A killed daemon leaves its folder behind.
   if (nodes.length === 1) return { socketPath: socketOf(nodes[0]) };
   if (nodes.length) {
