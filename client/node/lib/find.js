@@ -14,12 +14,12 @@ const HOW = 'with runDir or with BELLWETHER_RUN_DIR in the environment';
 
 const socketOf = (node) => path.join(node, 'http.sock');
 
-// Returns undefined if there is no such file, and null if this process may not know.
+// Returns undefined if this process finds no such file.
 function statOf(file, stat = fs.statSync) {
   try {
     return stat(file, { throwIfNoEntry: false });
   } catch {
-    return null;
+    return undefined;
   }
 }
 
@@ -37,12 +37,20 @@ function defaultBases() {
   return isOurs(own) ? [own, SYSTEM_BASE] : [SYSTEM_BASE];
 }
 
+function mayExist(file) {
+  try {
+    return Boolean(fs.statSync(file));
+  } catch (error) {
+    return error.code !== 'ENOENT';
+  }
+}
+
 // Where tools/mesh.sh and `bellwetherd --dev` run their nodes. The latter always leads, so it must not take the place
 // of a real daemon that is down.
 function trialBases() {
   const signs = [...defaultBases(), '/etc/bellwether/mesh.toml', '/etc/bellwether.toml',
     `/tmp/bellwether-${process.geteuid()}`, `/run/user/${process.geteuid()}/bellwether`];
-  const hasRealMesh = signs.some((file) => statOf(file) !== undefined);
+  const hasRealMesh = signs.some(mayExist);
   const kinds = hasRealMesh ? ['mesh'] : ['mesh', 'dev'];
   return kinds.map((kind) => `/tmp/bellwether-${kind}-${process.geteuid()}`).filter(isOurs);
 }

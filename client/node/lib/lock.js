@@ -1,6 +1,7 @@
 // Runs a function in one place at a time.
 'use strict';
 
+const { setImmediate: nextTurn } = require('node:timers/promises');
 const { BellwetherError } = require('./error');
 const { warn } = require('./http');
 const { campaign, release } = require('./lead');
@@ -17,6 +18,7 @@ async function lock(name, work, options = {}) {
   const wishes = { lock: 1, ...promisesOf(options) };
   const nest = new Nest();
   const wait = new LockWait(options.timeout);
+  if (nest.outermost) await nextTurn(); // A call that the holder only starts as its last act is no inner one.
   const marks = () => nest.marks(wait.timeout === Infinity);
   const session = await campaign(name, { ...options, priority: undefined }, wishes, { wait, marks });
   if (!session) throw options.signal.reason;

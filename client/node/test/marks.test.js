@@ -45,6 +45,16 @@ test('only a call in the context of a held lock is marked', async (context) => {
   assert.deepEqual(marked('inner-lock'), ['inner', 'innermost', 'second']);
 });
 
+test('a call that a holder starts as its last act is not marked', async (context) => {
+  const { lock, marked } = await setUp(context);
+  let next;
+  await lock('first', async () => {
+    next = lock('next');
+  });
+  await next;
+  assert.deepEqual(marked('inner-lock'), []);
+});
+
 test('the end of one lock leaves the context of another', async (context) => {
   const { lock, marked } = await setUp(context);
   const [isHeld, hasOtherEnded] = [gate(), gate()];
