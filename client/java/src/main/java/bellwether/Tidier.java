@@ -35,10 +35,18 @@ final class Tidier {
         while (isNeeded()) {
             try {
                 Thread.sleep(TIDY_EVERY);
-                for (Call call : calls()) call.tidyIfEnded();
+                for (Call call : calls()) tidy(call);
             } catch (OutOfMemoryError | InterruptedException e) {
                 // The calls of other threads still need this one.
             }
+        }
+    }
+
+    private static void tidy(Call call) {
+        try {
+            call.tidyIfEnded();
+        } catch (RuntimeException | Error e) {
+            remove(call); // More memory would not help, and the other calls need this thread.
         }
     }
 
