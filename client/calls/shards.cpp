@@ -66,6 +66,7 @@ private:
         Seat::Handle sign;  // It never leads, and shows that old work hangs here.
         std::thread thread;
         bool is_at_work{};
+        bool has_returned{};  // Its thread may still write to the log, but the work does not hang.
         bool has_fitted{};  // The daemon has had room for it.
         Time rests_until = protocol::long_ago;
     };
@@ -141,7 +142,7 @@ std::expected<void, Error> Share::clear(Place& place, Seat::Handle& seat) {
 
 Seat::Handle* Share::empty_seat(Place& place) const {
     if (!place.is_at_work) return place.seat ? nullptr : &place.seat;
-    return place.seat->is_over() && !place.sign ? &place.sign : nullptr;
+    return place.seat->is_over() && !place.sign && !place.has_returned ? &place.sign : nullptr;
 }
 
 Seat::Handle Share::take_seat(const std::filesystem::path& run_dir, const Place& place, bool may_lead) {
@@ -155,6 +156,7 @@ Seat::Handle Share::take_seat(const std::filesystem::path& run_dir, const Place&
 // The thread gets the signal mask of the caller, as a thread of the program would.
 void Share::begin(Place& place) {
     const auto term = place.seat->begin();
+    place.has_returned = false;
     try {
         place.thread = std::thread{[this, &place, term] noexcept { run(place, term); }};
         place.is_at_work = true;
@@ -169,6 +171,7 @@ void Share::run(Place& place, const std::shared_ptr<Term>& term) {
     Locked locked = call_.lock();
     Shard shard{Leadership{term}, place.index};
     const Run run = call_.run(locked, *place.seat, *term, [&] { work_(shard); });
+    place.has_returned = true;
 
     std::optional<Farewell> farewell;
     if (run.reason.empty()) {

@@ -54,6 +54,20 @@ TEST_F(ShardsInRealTime, OneThatFailsRestsWhileTheOthersGoOn) {
     EXPECT_THAT(logged(), ::testing::HasSubstr("orders: the work of shard 0 has failed: bad message\n"));
 }
 
+TEST_F(ShardsInRealTime, OneWhoseFailureIsStillBeingLoggedIsNotShownAsHung) {
+    std::latch is_logged{1};
+    auto options = with({.release_on_error = true});
+    options.log = [&](std::string_view) { is_logged.wait(); };
+    const auto work = [](Shard&) { throw std::runtime_error{"bad message"}; };
+    auto call = start([&] { return bellwether::lead_shards("orders", 1, work, options); });
+    grant("orders-0", {1001});
+    EXPECT_TRUE(await<session::Resign>("orders-0"));
+    EXPECT_FALSE(node_->election("orders-0").await<session::Campaign>(300ms));
+    is_logged.count_down();
+    stop_.request_stop();
+    EXPECT_TRUE(call.get());
+}
+
 TEST_F(ShardsInRealTime, OneThatRestsReportsTheCleanStop) {
     [[maybe_unused]] const auto call =
         start([&] { return bellwether::lead_shards("orders", 1, [](Shard&) {}, with()); });
