@@ -98,7 +98,7 @@ class OnAWorker(_Calls):
 
 class InCode(harness.TestCase):
     def test_the_two_blocks_of_the_page_share_their_lock(self):
-        code, = blocks("docs/locks.md", "python")
+        code = blocks("docs/locks.md", "python")[0]
         program = f"import bellwether\ndef migrate_database(token): print('with token', token)\n{code}"
         package = {"PYTHONPATH": str(harness.ROOT / "client/python")}
         take_turns_with_run(self, "migrate", lambda host: host.spawn(harness.PYTHON, "-B", "-c", program, env=package))
