@@ -88,7 +88,7 @@ class Linters(_SmallProject):
         for folder in ("client/go", "client/node", "client/java", "client/examples", "tests/integration/clients",
                        "tests/integration/ends", "tests/integration/waiting", "tests/integration/combined",
                        "tests/integration/defaults", "tests/integration/nested", "tests/integration/locks",
-                       "tools/lab"):
+                       "tools/lab", "tools/lint/node"):
             shutil.copytree(ROOT / folder, self.root / folder)
         shutil.copy(ROOT / "tools/lint/clients.sh", self.root / "tools/lint")
         self.write("client/go/bad.go", 'package bellwether\nimport "fmt"\nfunc bad() { fmt.Printf("%d") }\n')
