@@ -46,8 +46,8 @@ UNASKED = ("Work in Go, Java and C++ often watches only its context, interrupt o
 LIMITS = [
     Sentence(r".*_(service|shard)_freeze_.*", "beside", "docs/limits.md",
              "A process that freezes, as in a long GC pause, after it has checked its deadline may act too late"),
-    Sentence(r"(Python|asyncio)_(service|shard)_blocks_.*", "beside moves", "client/python/README.md",
-             "A service or a shard keeps the lead for up to the daemon's `session_timeout`",
+    Sentence(r"(Python|asyncio)_(service|shard)_blocks_.*", "beside moves", "docs/packages.md",
+             "| a service or a shard | It fails over after `session_timeout` at the latest",
              language="No thread of Python runs while a call holds the GIL, so the process looks frozen"),
     Sentence(r"Go_(service|shard)_stall_.*", "", "docs/packages.md", "| Go | A service moves.",
              sometimes="moves", language=UNASKED),
