@@ -40,7 +40,7 @@ class _Cells(harness.TestCase):
 
     def play_all(self, cells, at_once=10):
         cells = chosen(cells)
-        barrier = threading.Barrier(len(cells) or 1)
+        barrier = threading.Barrier(len(cells) or 1, timeout=300)
         with ThreadPoolExecutor(at_once) as threads:
             plays = [threads.submit(self.play, cell, barrier) for cell in cells]
         if faults := "".join(each.result() for each in plays):
@@ -59,7 +59,7 @@ class Table(_Cells):
         self.play_all(table.ENDS)
         for row in table.OF_HOSTS:
             self.hosts.until_ready()
-            self.play_all(row)
+            self.play_all(row, at_once=len(row))  # They wait for each other.
 
 
 if __name__ == "__main__":
