@@ -392,6 +392,18 @@ TEST(Workers, AWorkerAndAVoterOfDifferentMeshesIgnoreEachOther) {
     EXPECT_EQ(mesh.last<WorkerHeartbeat>(web.host, 1).heartbeat.mesh, own);
 }
 
+TEST(Workers, AWorkerTakesNoListThatHasItsOwnId) {
+    WorkerMesh mesh;
+    const Working web = mesh.join("web");
+    WorkerAnswer wrong{.heartbeat = mesh.last<WorkerAnswer>(1, web.host).heartbeat};
+    ++wrong.heartbeat.sent.value;
+    wrong.heartbeat.voters = {{1}, worker_id};
+    wrong.heartbeat.membership = Membership{.generation = 9, .lists = {wrong.heartbeat.voters}}.mark();
+    mesh.inject(web.host, {{1}, wrong});
+    ASSERT_EQ(mesh.status(web.host).voters, 3U);
+    mesh.elapse_undisturbed(web, 1s);
+}
+
 class WorkersAndNewVoters : public ::testing::Test {
 protected:
     // All files, and the roster of the worker, name the voters 4, 5 and 6 in the place of 1, 2 and 3.
