@@ -86,6 +86,7 @@ void Scene::step(const Event& event) {
     const Actions& actions = machine_->step(now_, event);
     rules_.does(now_, actions, *machine_);
     for (const Action& action : actions) {
+        sessions_.note(action);
         if (const auto* store = std::get_if<Store>(&action)) {
             (void)disk_.begin(*store);
         } else if (const auto* publish = std::get_if<Publish>(&action)) {
@@ -224,7 +225,6 @@ void Scene::die() {
     ++durable.incarnation.value;
     disk_.replace(durable);
     last_hidden_.reset();
-    ++lives_;
     now_ += std::chrono::milliseconds{of};
     start();
 }
@@ -232,7 +232,7 @@ void Scene::die() {
 // Four processes, each of which may say anything at any time, in this life of the daemon or to the next.
 void Scene::session_speaks() {
     const std::uint8_t of = choices_->byte();
-    const SessionId session{1 + of % 4U + 10 * lives_};
+    const SessionId session = sessions_.of(of);
     switch (of / 4 % 8) {
         case 0:
         case 1: {

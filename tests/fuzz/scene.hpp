@@ -11,6 +11,7 @@
 #include "protocol/core/state_machine.hpp"
 #include "protocol/wire/codec.hpp"
 #include "tests/fuzz/node_rules.hpp"
+#include "tests/fuzz/session_ids.hpp"
 #include "tests/fuzz/steering.hpp"
 #include "tests/virtual/mesh/disk.hpp"
 
@@ -97,7 +98,7 @@ private:
     protocol::Transfer last_transfer_{};
     std::optional<protocol::HideDeadline> last_hidden_;
     protocol::Token last_granted_{};
-    std::uint64_t lives_ = 0;
+    SessionIds sessions_;
     protocol::Term highest_term_{};
     std::uint64_t last_command_ = 0;
     std::uint64_t last_question_ = 0;

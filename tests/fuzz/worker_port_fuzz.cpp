@@ -33,7 +33,7 @@ public:
             case VoterAct::frame_comes: return hear(any_frame(choices_));
             case VoterAct::voters_beat: return voters_beat();
             case VoterAct::time_passes: now_ += any_span(choices_.byte()); return step(Deadline{});
-            case VoterAct::session_speaks: return step(any_session_event(choices_, granted_, now_));
+            case VoterAct::session_speaks: return step(any_session_event(choices_, sessions_, granted_, now_));
             case VoterAct::worker_brings_records: return hear(over_the_wire(records(), choices_));
             case VoterAct::operator_orders: return order();
             case VoterAct::worker_responds: return hear(over_the_wire(response(), choices_));
@@ -216,6 +216,7 @@ private:
             }
             if (!std::holds_alternative<Action>(effect)) continue;
             const auto& action = std::get<Action>(effect);
+            sessions_.note(action);
             require(!std::holds_alternative<VotersChanged>(action), "a worker has changed the voters");
             require(!std::holds_alternative<Left>(action), "a worker has ended the life of a voter");
             if (const auto* send = std::get_if<Send>(&action)) check(send->message);
@@ -278,6 +279,7 @@ private:
     Sent last_sent_{};  // By the voter.
     Request ordered_{};
     Token granted_{};
+    SessionIds sessions_;
     std::set<Term> said_{Term{}};
     Term known_{};  // The voter may know no higher term.
 };

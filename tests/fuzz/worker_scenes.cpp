@@ -81,9 +81,9 @@ jobs::Moment moment_of(Time now) {
     return {now, jobs::TimeOfDay{10'000h + std::chrono::floor<jobs::Seconds>(now.time_since_epoch())}};
 }
 
-SessionEvent any_session_event(Steering& choices, Token granted, Time now) {
+SessionEvent any_session_event(Steering& choices, const SessionIds& sessions, Token granted, Time now) {
     const std::uint8_t of = choices.byte();
-    const SessionId session{1 + of / 8U % 4U};
+    const SessionId session = sessions.of(of / 8U);
     switch (of % 8) {
         case 0: return {session, any_join(choices.byte(), now)};
         case 1: return {session, SessionJoin{.metadata{0x81, 0xa1, 's', 1}, .priority = Priority{choices.byte()}}};

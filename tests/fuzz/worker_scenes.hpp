@@ -7,6 +7,7 @@
 
 #include "protocol/core/core.hpp"
 #include "protocol/wire/codec.hpp"
+#include "tests/fuzz/session_ids.hpp"
 #include "tests/fuzz/steering.hpp"
 
 namespace bellwether::fuzz {
@@ -50,7 +51,8 @@ enum class WorkerAct : std::uint8_t {
 [[nodiscard]] protocol::Term term_near(protocol::Term known, std::uint8_t choice);  // 0 is the next one.
 [[nodiscard]] protocol::Duration any_span(std::uint8_t choice);                    // From 1 ms to two hours.
 [[nodiscard]] protocol::jobs::Moment moment_of(protocol::Time now);
-[[nodiscard]] protocol::SessionEvent any_session_event(Steering& choices, protocol::Token granted, protocol::Time now);
+[[nodiscard]] protocol::SessionEvent any_session_event(Steering& choices, const SessionIds& sessions,
+                                                       protocol::Token granted, protocol::Time now);
 // Up to three, encoded. Choices of 0 give one claim of the present slot of "default" by this host.
 [[nodiscard]] std::vector<std::uint8_t> any_records(Steering& choices, protocol::Instance host, protocol::Time now);
 
